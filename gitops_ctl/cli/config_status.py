@@ -53,10 +53,13 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
 
 
 def format_enforcing(summary: JsonObject) -> str:
-    """Return "yes" or "no" for whether a device is enforced, and "" for the summary of another kind."""
+    """Return "yes", "no" or "paused" for whether a device is enforced, and "" for the summary of another kind."""
     if get_str(summary, "kind") not in DRIVER_BY_CONFIG_KIND:
         return ""
-    return "yes" if get_bool(summary, "enforced") else "no"
+    is_enforced = get_bool(summary, "enforced")
+    if get_str(summary, "driftPolicy") == "pause" or (is_enforced and get_bool(summary, "paused")):
+        return "paused"
+    return "yes" if is_enforced else "no"
 
 
 def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:

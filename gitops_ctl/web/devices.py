@@ -6,10 +6,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
-from gitops_ctl.api.write_holds import HOLD_REASONS, SyncHolds, WriteHold, get_owning_sync
-from gitops_ctl.core.ids import NamespacedName, split_numbers
+from gitops_ctl.api.write_holds import HOLD_REASONS, WriteHold
+from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.config.explain.summary import UNKNOWN_REACHABILITY
+from gitops_ctl.devices.config.job import find_write_hold
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.jobs.holds import HELD
 from gitops_ctl.jobs.state import Key
@@ -166,13 +167,11 @@ def build_device_rows(snapshot: Snapshot) -> dict[Key, DeviceRow]:
 
 
 def _find_holds(snapshot: Snapshot) -> dict[Key, WriteHold]:
-    """Return what stops the writes of each paused device. Its own status tells that only once a write is due."""
-    by_sync = {key: SyncHolds.from_sync(sync) for key, sync in snapshot.get_objects(resources.SYNC).items()}
+    """Return what stops the writes of each paused device."""
     holds: dict[Key, WriteHold] = {}
     for key, summary in snapshot.config_summaries.items():
-        device = NamespacedName(key[0], get_str(summary, "device"))
-        sync = get_owning_sync(snapshot.configs[key])
-        if sync in by_sync and (hold := by_sync[sync].find(device, snapshot.now)):
+        device = (key[0], get_str(summary, "device"))
+        if hold := find_write_hold(snapshot.configs[key], snapshot):
             holds[device] = hold
         elif get_str(summary, "reason") in HOLD_REASONS:  # the viewer may not see the Sync
             holds[device] = WriteHold(get_str(summary, "reason"), get_str(summary, "message"))

@@ -100,11 +100,15 @@ async def _search_devices(history: HistoryReader, text: str, names: set[str]) ->
 
 @dataclass(frozen=True, slots=True)
 class ComparedSide:
-    """One side of a comparison: what the form shows for the device, and its versions, the newest first."""
+    """One side of a comparison: what the form shows for the device, and its versions, the newest first.
+
+    The form keeps only a version that the query names. A default depends on the other side, which may change next.
+    """
 
     name: str = ""
     entries: Sequence[HistoryEntry] = ()
     chosen: HistoryEntry | None = None
+    is_pinned: bool = False
 
 
 async def build_comparison(request: PageRequest) -> Values:
@@ -131,9 +135,11 @@ async def build_comparison(request: PageRequest) -> Values:
             if opened:
                 before, old = opened[old_name]
                 after, new = opened[new_name]
-                new = replace(new, chosen=(last := _choose(new, query.get("to-version", ""), default=0)))
+                last = _choose(new, query.get("to-version", ""), default=0)
+                new = replace(new, chosen=last, is_pinned=bool(query.get("to-version")))
                 previous = new.entries.index(last) + 1 if old_name == new_name else 0
-                old = replace(old, chosen=(first := _choose(old, query.get("from-version", ""), default=previous)))
+                first = _choose(old, query.get("from-version", ""), default=previous)
+                old = replace(old, chosen=first, is_pinned=bool(query.get("from-version")))
                 lines = await asyncio.to_thread(lambda: diff_commands(before.read_state(first), after.read_state(last)))
         except GitopsError as caught:
             error = caught

@@ -74,8 +74,12 @@ def test_an_outage_stays_red_before_a_later_commit_and_is_never_green_after_its_
     assert "<trunk>" not in views.read_page("overview")
     consent = " ".join(CONSENT)
     assert [consent in views.follow(item)[1]["dist-1"]["nextStep"] for item in (outage, vlan)] == [True, False]
+    assert views.follow(outage)[1]["dist-1"]["message"] == views.follow(vlan)[1]["dist-1"]["message"]
 
+    # The switch never had the outage, so the plan has no commands that take it back.
     site.git("revert", "--no-commit", outage)
+    plan = site.run("plan", code=2)
+    assert ("vlan.vlans[id=80]" in plan, "switchport" in plan) == (True, False)
     revert = commit(site, views, "Keep the cameras")
     rows = views.read_rows()
     assert not site.is_cut
@@ -110,7 +114,10 @@ def test_the_commit_that_ends_a_hold_has_the_switches_that_it_released(campus, e
         site.run(*CONSENT, code=2)
     else:
         site.git("checkout", f"{outage}~", "--", "data/devices/dist-1.nac.yaml")
-    release = commit(site, views, "End the hold")
+    site.run("commit", "--yes")
+    site.system.wait(200)
+    release = views.head
+    assert views.show(release, "%s").startswith("Consent ") == (ending == "consent")
     assert site.read_statuses()["access-3"]["grant"]["releasedBy"] == release
 
     # All of it is still known after the next change.

@@ -76,6 +76,11 @@ def _print_commands(diffs: Sequence[DeviceDiff]) -> None:
 
 def _list_commands(diff: DeviceDiff) -> list[str]:
     """Return the commands that the web view shows for a diff; none for a platform that has no such rendering."""
+    # An edit that takes back a waiting write is never sent, so its commands would mislead.
+    if diff.pending and not {change.steps for change in diff.data.changes} <= {
+        sent.steps for sent in diff.data_changes
+    }:
+        return []
     dialect = diff.data.dialect
     return format_commands(diff.data) if dialect is not None and dialect.shows_commands else []
 

@@ -14,7 +14,9 @@ from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, ANNOTATION_MODEL, ANNOTATION_SITE
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.view import get_json, view_as
+from gitops_ctl.api.write_holds import SyncHolds, WriteHold, get_owning_sync
 from gitops_ctl.core.conditions import get_condition, pluralize
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import (
     EMPTY,
     JsonObject,
@@ -46,7 +48,7 @@ from gitops_ctl.jobs.description import (
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
 from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
-from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.kube.resources import DEVICE, SYNC
 
 _STATUS_DRIFT_ENTRIES: Final = 5
 _HALT_REASONS: Final = UNDO_REASONS | {GrantReason.COMMIT_FAILED}
@@ -60,7 +62,8 @@ class ConfigDescription(KindDescription):
         return add_next_steps(assess_progress(obj, commits=(), keeps_spec=True), obj)
 
     def summarize(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
-        return summarize_config(obj, now=live.now)
+        row = summarize_config(obj, now=live.now)
+        return {**row, "paused": True} if find_write_hold(obj, live) else row
 
     def assess_readiness(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         return summarize_config_state(obj, judge_device(obj, now=live.now))  # the differences need the mapping tables
@@ -159,6 +162,14 @@ def _has_failed(device: JsonObject) -> bool:
     return get_str(device, "status", "phase") == "Error"
 
 
+def find_write_hold(config: JsonObject, live: LiveObjects) -> WriteHold | None:
+    """Return the pause or suspension that stops a device's writes. Its own status tells only once a write is due."""
+    if (sync := get_owning_sync(config)) is None:
+        return None
+    device = NamespacedName(get_str(config, "metadata", "namespace"), get_str(config, "spec", "deviceRef", "name"))
+    return SyncHolds.from_sync(live.get_object(SYNC, *sync)).find(device, live.now)
+
+
 def add_next_steps(progress: ConfigProgress, config: JsonObject) -> Progress:
     """Return a device's progress with the commands that a person can run next."""
     message = progress.message
@@ -247,7 +258,8 @@ def format_config_details(summary: JsonObject) -> Iterator[str]:
     namespace = get_str(summary, "namespace")
     name = get_str(summary, "name")
     subject = "enforcing would send" if get_str(summary, "driftPolicy") != "revert" else "differs from Git"
-    yield from ("", f"{namespace}/{name}: {subject} (device -> Git)")
+    heading = f" {subject} (device -> Git)" if lines else ""
+    yield from ("", f"{namespace}/{name}:{heading}")
     yield from (f"  ! {note}" for note in notes)
     # A secret is never among the lines that are left out.
     secrets = {

@@ -36,10 +36,11 @@ def describe_waves(forecast: WaveForecast, held: Collection[NamespacedName] = ()
     }
     if blocked or forecast.closed or forecast.paused or (forecast.changes and (forecast.blocked or forecast.fleet)):
         yield ""
-    for reason, names in _group_devices(blocked).items():
-        words = f" The write waits for {WAITS[reason].words}." if reason in WAITS.keys() - HOLD_REASONS else ""
-        yield f"Not counted as written: {format_list(names)} ({reason}; see `gitops-ctl explain {reason}`).{words}"
-    for pause, names in _group_devices(forecast.paused).items():
+    causes = {device: _describe_wait(reason, forecast.paused.get(device)) for device, reason in blocked.items()}
+    for cause, names in _group_devices(causes).items():
+        yield f"Not counted as written: {format_list(names)} {cause}"
+    paused = {device: pause for device, pause in forecast.paused.items() if blocked.get(device) not in HOLD_REASONS}
+    for pause, names in _group_devices(paused).items():
         yield f"For {format_list(names)}, {pause}."
     for opening, names in _group_devices(forecast.closed).items():
         yield f"The window is closed for {format_list(names)}: {opening}."
@@ -51,6 +52,13 @@ def describe_waves(forecast: WaveForecast, held: Collection[NamespacedName] = ()
             yield from _describe_spacing(fleet, forecast.changes)
     elif forecast.changes and (forecast.blocked or forecast.closed) and not is_later:
         yield f"The commit is written only to {format_list(sort_names(change.device.name for change in forecast.changes))}."
+
+
+def _describe_wait(reason: str, pause: str | None) -> str:
+    name = f"({reason}; see `gitops-ctl explain {reason}`)"
+    if pause and reason in HOLD_REASONS:
+        return f"{name}: {pause}."
+    return f"{name}. The write waits for {WAITS[reason].words}." if reason in WAITS else f"{name}."
 
 
 def _group_devices(texts: Mapping[NamespacedName, str]) -> dict[str, list[str]]:

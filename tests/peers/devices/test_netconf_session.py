@@ -14,6 +14,7 @@ from lxml import etree
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, UnusableResponse
+from gitops_ctl.devices.access.netconf.session import PinnedSession
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.core.repository.servers import silent_port
@@ -177,6 +178,12 @@ class TestFaultsOfConnecting:
     async def test_a_device_without_a_free_session_is_unavailable(self, device, client):
         device.set(sessionLimit=0)
         with pytest.raises(Unavailable, match="no NETCONF hello"):
+            async with client.session(device.endpoint()):
+                pass
+
+    async def test_a_session_that_closes_before_our_hello_is_described_in_words(self, device, client, monkeypatch):
+        monkeypatch.setattr(PinnedSession, "is_open", False)
+        with pytest.raises(Unavailable, match="no NETCONF hello: the device closed"):
             async with client.session(device.endpoint()):
                 pass
 

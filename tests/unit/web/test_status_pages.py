@@ -3,12 +3,14 @@
 import html
 import re
 from contextlib import AsyncExitStack
+from unittest.mock import AsyncMock
 
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_PAUSES
 from gitops_ctl.api.write_holds import Pause, encode_pauses
 from gitops_ctl.cli.commands.status import fetch_status
+from gitops_ctl.cli.config_status import format_enforcing
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.wait_reasons import WAITS
@@ -70,6 +72,8 @@ async def test_a_paused_switch_is_not_shown_as_enforced_although_no_write_is_due
     assert read_cells(await view.read("devices?sort=name"), "Enforcing") == ["yes", "paused", "no", "yes", "yes"]
     assert "gitops-ctl resume access-2 -n team-a" in await view.read("devices/team-a/access-2")
     assert "Enforcing <b>3 of 5 " in await view.read()
+    rows, _ = await fetch_status(view.client, namespace="")
+    assert list(filter(None, map(format_enforcing, rows))) == ["yes", "paused", "no", "yes", "yes"]
 
     await view.client.patch_merge(resources.SYNC.path("team-a", "fabric"), {"spec": {"suspend": True}})
     assert set(read_cells(await view.read("devices"), "Enforcing")) == {"paused", "no"}
@@ -187,6 +191,23 @@ async def test_to_stays_empty_while_one_switch_is_compared_with_itself(view, cam
     ):
         page = await view.read(f"compare?{query}")
         assert [read_field(page, name) for name in ("from", "to")] == names
+
+
+async def test_the_form_keeps_only_a_version_that_was_asked_for(view, campus, tmp_path):
+    await view.add_all(campus.list_objects())
+    first, second = (record_community(tmp_path, name)[:12] for name in ("first-community", "second-community"))
+    for query, kept in (("", []), (f"&from-version={first}", [first]), (f"&to-version={second}", [second])):
+        page = await view.read(f"compare?from=access-1{query}")
+        assert re.findall(r'value="(\w+)" selected', page) == kept
+        assert re.findall(r'">([-+]) only in (\S+) of ', page) == [("-", "access-1"), ("+", "access-1")]
+
+
+async def test_only_a_page_that_updates_itself_warns_of_a_stopped_manager(view, campus, monkeypatch):
+    monkeypatch.setattr(reader, "fetch_manager_hint", AsyncMock(return_value="no manager is running"))
+    await view.add_all(campus.list_objects())
+    pages = [await view.read(path) for path in ("", "devices", "search", "compare")]
+    assert ['id="manager"' in page for page in pages] == ["data-live" in page for page in pages]
+    assert 'id="manager"' in pages[0]
 
 
 async def test_an_unknown_address_gets_a_page_with_the_tabs(view, campus):

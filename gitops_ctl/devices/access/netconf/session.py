@@ -272,7 +272,7 @@ class PinnedSession(SSHSession):
 
     def _describe_error(self, error: BaseException) -> str:
         """Describe why the connection closed, without the buffer contents that ncclient adds."""
-        if isinstance(error, SessionCloseError):
+        if isinstance(error, SessionCloseError | _NotSent):
             return self._connection.describe_lost_jump_host() or "the device closed the connection"
         return self._connection.describe_error(error)
 

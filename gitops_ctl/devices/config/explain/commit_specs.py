@@ -36,6 +36,13 @@ class ChangedSpecs:
     devices_before: tuple[Document, ...] = ()
     devices_after: tuple[Document, ...] = ()
 
+    @property
+    def is_only_consent(self) -> bool:
+        """True if each changed file gives a configuration a new consent, and no spec changes."""
+        before = {spec.id: spec.settings.items() for spec in self.before}
+        given = [spec for spec in self.after if spec.id in self.kept and spec.settings.items() - before[spec.id]]
+        return len(given) == len(self.after) and {spec.file for spec in given} == {file.path for file in self.files}
+
 
 @dataclass(frozen=True, slots=True)
 class EarlierSpec:

@@ -136,7 +136,7 @@ class DeviceSteps:
     def _list_for_outage(self, commits: Sequence[str]) -> tuple[NextStep, ...]:
         if not commits:  # it needs no consent, only the write of another device
             return (self._build_step("To see what the other device waits for:", "status"),)
-        revert = build_revert("To take the change back:", commits)
+        revert = build_revert("To take back the commit with the outage:", commits)
         if self._live.grant.waits_behind:  # whoever made this later commit is not asked to accept the outage
             return (revert,)
         text = "To accept the outage, sign the consent that this writes:"

@@ -177,9 +177,7 @@ def _add_hold(live: LiveConfig, finding: _Finding, commits: Collection[str]) -> 
         return progress
     if not any(commit in commits for commit in holders):
         return replace(progress, held_by=holders)
-    if grant.waits_behind:
-        return replace(progress, message=f"it holds a later commit too: {progress.message}", holds_later=True)
-    return progress
+    return replace(progress, holds_later=bool(grant.waits_behind))
 
 
 def _has_unseen_consent(live: LiveConfig) -> bool:

@@ -158,7 +158,7 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
         readiness = "False" if needs_attention(grant.wait_reason) else "Unknown"
         return DeviceVerdict(readiness, grant.wait_reason, grant.message, grant.since or "")
     if needs_attention(reason):
-        return DeviceVerdict("False", _name_obstacle(live), grant.message, grant.since or "")
+        return _describe_obstacle(live)
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
     by_worker = DeviceVerdict(readiness, ready.reason, ready.message, ready.last_transition_time)
     if reason == GrantReason.PLAN_PENDING and ready.status == "False" and not is_reconciling:
@@ -190,13 +190,15 @@ def _assess_worker(live: LiveConfig, by_worker: DeviceVerdict, *, is_reconciling
     return by_worker if by_worker.reason == TransactionReason.MANAGEMENT_LOST else replace(by_worker, ready="Unknown")
 
 
-def _name_obstacle(live: LiveConfig) -> str:
+def _describe_obstacle(live: LiveConfig) -> DeviceVerdict:
     """Return the grant's reason, or the worker's if it found the device blocked, such as `DeviceUnreachable`.
 
-    A switch that is off then has the same reason with and without a waiting commit.
+    A switch that is off then has the same reason and message with and without a waiting commit.
     """
-    is_blocked = live.grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result == "Blocked"
-    return live.outcome.reason if is_blocked and live.outcome.reason else live.grant.reason
+    grant = live.grant
+    is_blocked = grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result == "Blocked"
+    reason = live.outcome.reason if is_blocked and live.outcome.reason else grant.reason
+    return DeviceVerdict("False", reason, grant.message.removeprefix(f"{reason}: "), grant.since or "")
 
 
 def _doubt_success(live: LiveConfig, verdict: DeviceVerdict, now: datetime | None, source: JsonObject) -> DeviceVerdict:

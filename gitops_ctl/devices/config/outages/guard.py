@@ -252,10 +252,10 @@ def _describe_hold(outage: str, names: str, void_reason: str) -> str:
 
 
 def _describe_later(outage: str, names: str) -> str:
-    """Return the message for a change that only waits behind others. Their outage is not its author's to accept."""
+    """Return the message for a change that only waits behind others. The authors of both commits read it."""
     return (
-        f"the change waits behind the commit {names}, which would cause an {outage}; "
-        "revert that commit, or ask its author to consent to the outage"
+        f"a later change waits behind the commit {names}, which would cause an {outage}; "
+        "revert that commit, or have its author consent to the outage"
     )
 
 

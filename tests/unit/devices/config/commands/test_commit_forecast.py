@@ -143,7 +143,9 @@ def test_a_commit_that_edits_the_device_is_not_taken_to_differ_from_it(forecast)
 
 
 def test_a_pause_is_named_once_with_its_command(forecast):
-    assert show(forecast(build_view(syncs={SYNC: PAUSE_OF_A}))).count("gitops-ctl resume a -n net") == 1
+    lines = show(forecast(build_view(syncs={SYNC: PAUSE_OF_A}))).splitlines()
+    (line,) = [line for line in lines if "paused" in line.lower()]
+    assert line.count("gitops-ctl resume a -n net") == 1
 
 
 def test_a_member_that_is_not_enforced_holds_its_group(forecast):

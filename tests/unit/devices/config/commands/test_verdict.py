@@ -19,6 +19,7 @@ from gitops_ctl.core.next_step import FILE
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.devices.config.job import format_config_details
 from gitops_ctl.workflows.status.objects import is_acceptable
 from tests.support.api.documents import a_condition
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config, a_plan, an_outcome
@@ -119,6 +120,21 @@ def test_status_shows_what_is_enforced_and_one_revert_for_a_failure_and_its_halt
     assert [item["enforced"] for item in items] == [False, True, True]
     assert re.findall("`(git.*?)`", out.partition("next:")[2])[0] == REVERT
     assert (out.count(REVERT), "reconcile" in out) == (1, False)
+
+
+def test_a_switch_that_is_off_has_the_same_message_with_a_commit_waiting():
+    outcome = an_outcome("Blocked") | {"reason": "DeviceUnreachable", "message": "refused"}
+    config = failing("DeviceBlocked", BLOCKED, outcome=outcome)
+    config["status"]["grant"]["message"] = "DeviceUnreachable: refused"
+    verdict = judge_device(config, now=NOW)
+    assert (verdict.reason, verdict.message) == ("DeviceUnreachable", "refused")
+
+
+@pytest.mark.parametrize("policy", ["revert", "report"])
+def test_status_announces_differences_only_if_it_lists_some(policy):
+    row = {"namespace": "team-a", "name": "access-1", "driftPolicy": policy, "notes": ["nothing is saved"]}
+    assert list(format_config_details(row)) == ["", "team-a/access-1:", "  ! nothing is saved"]
+    assert "(device -> Git)" in list(format_config_details({**row, "changes": [{"line": "+ vlan"}]}))[1]
 
 
 def test_status_does_not_pass_a_device_whose_last_check_is_too_old():
