@@ -563,5 +563,7 @@ def _has_signing_key(checkout: Checkout) -> bool:
 def _build_message(changed: ChangedSpecs, diffs: Sequence[DeviceDiff]) -> str:
     if not diffs:
         return f"Change {format_list([file.path for file in changed.files], limit=3)}"
+    if changed.is_only_consent:
+        return f"Consent to the change of {format_list([diff.name for diff in diffs], limit=3)}"
     verb = "Enforce" if all(diff.enforced for diff in diffs) else "Change"
     return f"{verb} the configuration of {format_list([diff.name for diff in diffs], limit=3)}"
