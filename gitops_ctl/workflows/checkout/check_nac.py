@@ -16,7 +16,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.edited_lines import EditedLines, read_edited_lines
 from gitops_ctl.core.repository.git_cli import run_git
-from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, digest_file
 from gitops_ctl.documents.check.file_report import ProblemRow, decode_problem, encode_problem
 from gitops_ctl.documents.check.repository import CheckReport
@@ -140,7 +139,6 @@ def check_raw_data(scope: CheckScope, report: CheckReport, *, use_cache: bool) -
     return [*problems, *_check_kept_types(scope.root, list(filter(scope.shows, config_files)))]
 
 
-@pause_gc()
 def _check_projects(
     root: Path, key: str, data_files: list[str], config_files: list[str], *, is_managed: bool
 ) -> _StoredProjects:
