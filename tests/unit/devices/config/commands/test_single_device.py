@@ -117,3 +117,12 @@ def test_an_unmanaged_device_may_have_the_object_name_of_a_managed_one(site):
     assert site.run("nac", "resolve", "site", "--device", "a").code == 0
     assert site.run("nac", "diff").code == 0
     assert not open_editor(site, {}).project.has_errors
+
+
+def test_a_diff_has_the_same_order_before_and_after_the_data_is_resolved(site):
+    site.edit("site/data/b.yaml", "{hostname: host-b}", "{ip_routing: true, ip_domain_name: example.net, hostname: x}")
+    before = site.run("nac", "diff", "-o", "json").json["devices"]
+
+    site.run("nac", "resolve", "site", "--write", "configs")
+
+    assert site.run("nac", "diff", "-o", "json").json["devices"] == before
