@@ -24,7 +24,7 @@ from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.documents.document_set import DocumentSet
-from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
+from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME, sort_keys
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
 _SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
@@ -144,7 +144,7 @@ def _replace_content(spec: DeclaredSpec, device: ResolvedDevice) -> DeclaredSpec
         spec,
         id=spec.id._replace(kind=device.kind),
         driver=device.driver,
-        configuration=device.configuration,
+        configuration=sort_keys(device.configuration),
         secrets={secret.pointer: f"{secret_name}/{secret.key}" for secret in device.secrets},
         cli={block.name: block.content for block in device.cli},
         declared_profile=device.declared_profile,
