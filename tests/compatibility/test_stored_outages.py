@@ -65,8 +65,9 @@ def assert_same_output(system, home, command):
     result = system.run(command, "-o", "json")
     printed, _ = json.JSONDecoder().raw_decode(result.text[result.text.index("{") :])
     assert result.code == recorded["exitCode"]
-    # Up to 0.6.0, each written device had a note about the save. The list is still there, and may be empty.
-    expected = set(list_output(recorded["output"])) - {".devices[].notes[]"}
+    # Up to 0.6.0, each written device had a note about the save, and a note repeated the hold of an outage.
+    # The lists are still there, and may be empty.
+    expected = set(list_output(recorded["output"])) - {".devices[].notes[]", ".notes[]"}
     assert sorted(expected - set(list_output(printed))) == []
 
 

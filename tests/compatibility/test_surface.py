@@ -23,6 +23,10 @@ NO_LONGER_DEFAULT = {
     f'{kind}.spec.checks.mode string default="report"': f"{kind}.spec.checks.mode string"
     for kind in ("DeviceConfig", "IOSXEConfig", "IOSXRConfig")
 }
+# A row of the web view, which no command prints.
+NO_INTERFACE = {"pending reachability ready reason"}
+# An anchor that only forwarded to the other link of that meaning.
+FORWARDED_LINKS = {'.meanings[].see[]="docs/explanation/device-configuration.md#lists-that-are-compared-whole"'}
 
 
 def read_baseline(name: str) -> set[str]:
@@ -52,7 +56,7 @@ def test_no_existing_object_gains_a_required_field():
 @pytest.mark.ci
 def test_json_objects_keep_their_keys():
     current = set(list_object_keys())
-    baseline = (frozenset(line.split()) for line in read_baseline("json_objects"))
+    baseline = (frozenset(line.split()) for line in read_baseline("json_objects") - NO_INTERFACE)
     assert [sorted(keys) for keys in baseline if not any(keys <= other for other in current)] == []
 
 
@@ -61,7 +65,7 @@ def test_json_objects_keep_their_keys():
 async def test_command_keeps_its_output_and_exit_code(release, command, baseline, check_out, tmp_path: Path):
     result = await run_cli(*command.split(), "-o", "json", cwd=check_out(release), kubeconfig=tmp_path / "missing")
     assert result.code == baseline["exitCode"], result.err
-    assert sorted(set(baseline["output"]) - set(list_output(result.json))) == []
+    assert sorted(set(baseline["output"]) - FORWARDED_LINKS - set(list_output(result.json))) == []
 
 
 def test_usage_error_exits_with_1():
