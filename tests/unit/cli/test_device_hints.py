@@ -163,7 +163,7 @@ def test_a_pause_and_a_suspension_are_ended_with_their_hints(network, monkeypatc
     assert not parse_pauses(fetch(SYNC, "main"))
     patch(SYNC, "main", {"spec": {"suspend": True}})
     report(network, "Suspended", ("Waiting", "Suspended"))
-    network.follow_hint(list_steps(network), "resume")
+    network.follow_hint(list_steps(network), "resume", "--yes")
     assert not fetch(SYNC, "main")["spec"].get("suspend")
 
 
