@@ -2,14 +2,20 @@
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import cache, lru_cache, partial
 from typing import NamedTuple
 
 from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, build_replies, unite_packets
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.forwarding import Paths, RoutedNetwork, Target
 from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, enter
-from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial, find_last_denial, is_aimed
+from gitops_ctl.devices.consequences.routing.lists import (
+    admits_all,
+    apply_filter,
+    explain_denial,
+    find_last_denial,
+    is_aimed,
+)
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Filter, Router
 
 
@@ -190,9 +196,13 @@ class Trip:
         while self._pending:
             router, doubt, evidence = self._pending.pop()
             held = self.held[router, evidence]
+            passes_whole = cache(partial(admits_all, held))
             for hop in self.paths.choose(router).hops:
                 # Most hops of a large campus lead to a router that has these packets already.
-                if not (hop.router and hop.is_plain and self.held.get((hop.router, evidence)) is held):
+                is_repeated = (
+                    hop.router is not None and self.held.get((hop.router, hop.weaken(evidence, doubt))) is held
+                )
+                if not (is_repeated and hop.lists is not None and passes_whole(hop.lists)):
                     self._take(router, hop, held, doubt, evidence)
             if not doubt and (peer := self.paths.find_loop(router)):
                 self._add_loop(router, peer.device)
@@ -223,8 +233,7 @@ class Trip:
             packets, doubt = self._pass(router, hop, entry, entry.inbound, packets, doubt)
         if not packets:
             return
-        if doubt:
-            evidence = min(evidence, hop.evidence, Evidence.COMPUTED)
+        evidence = hop.weaken(evidence, doubt)
 
         if entry and entry.features.has_policy:
             policy = f"{entry.device} has policy routing, which is not computed"

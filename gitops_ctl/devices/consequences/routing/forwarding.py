@@ -145,7 +145,7 @@ class Paths:
         doubt = next((route.doubt for route in routes if route.doubt), "")
         hops = []
         for hop in (hop for route in routes for hop in route.hops):
-            if hop.is_plain or (hop.end is None and not (hop.out and hop.out.features.translates)):
+            if hop.end is None and not (hop.out and hop.out.features.translates):
                 hops.append(hop)
             else:
                 hops += self._finish(hop, doubt)

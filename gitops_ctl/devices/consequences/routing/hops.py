@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from enum import Enum, IntEnum
 from typing import NamedTuple
 
+from gitops_ctl.devices.consequences.filters.model import AccessList
 from gitops_ctl.devices.consequences.model import Cause
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router
 
@@ -39,7 +40,7 @@ class Hop:
         cause: of a drop.
         doubt: why the packet may not take this hop.
         evidence: what speaks for the hop despite that doubt.
-        is_plain: it is certain, and its interfaces do nothing to a packet.
+        lists: those of its interfaces, if they do nothing else to a packet.
     """
 
     out: Attachment | None = None
@@ -49,17 +50,21 @@ class Hop:
     cause: Cause | None = None
     doubt: str = ""
     evidence: Evidence = Evidence.COMPUTED
-    is_plain: bool = False
+    lists: tuple[AccessList, ...] | None = None
+
+    def weaken(self, evidence: Evidence, doubt: str) -> Evidence:
+        """Return the evidence for a path after this hop. `doubt` is that about the path so far."""
+        return min(evidence, self.evidence, Evidence.COMPUTED) if doubt or self.doubt else evidence
 
 
 def enter(
     entry: Attachment, *, out: Attachment | None = None, doubt: str = "", evidence: Evidence = Evidence.COMPUTED
 ) -> Hop:
     """Return the hop into a router's interface."""
-    is_filtered = (
-        entry.inbound or entry.features.alters_traffic or (out and (out.outbound or out.features.alters_traffic))
-    )
-    return Hop(out, entry, entry.router, doubt=doubt, evidence=evidence, is_plain=not doubt and not is_filtered)
+    lists = None
+    if not (entry.features.alters_traffic or (out and out.features.alters_traffic)):
+        lists = tuple(item.access_list for item in (out.outbound if out else None, entry.inbound) if item)
+    return Hop(out, entry, entry.router, doubt=doubt, evidence=evidence, lists=lists)
 
 
 def drop(cause: Cause, doubt: str = "") -> Hop:

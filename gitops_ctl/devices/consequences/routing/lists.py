@@ -1,5 +1,6 @@
 """Passes the packets of a need through the list on an interface, and says which entry stops them."""
 
+from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -37,6 +38,12 @@ def apply_filter(applied: Filter, packets: PacketSet) -> Verdict:
         return Verdict(packets, is_certain=bool(result.admitted))
     forgets_some = any(not item.permits and not is_aimed(item.entry) for item in result.decisions)
     return Verdict(result.admitted | result.undecided, bool(result.admitted), forgets_some)
+
+
+def admits_all(packets: PacketSet, lists: Iterable[AccessList]) -> bool:
+    """Return True if no list denies any of some packets, and each admits some whatever its conditions."""
+    results = (_evaluate(access_list, packets) for access_list in lists)
+    return all(result.admitted and not result.denied for result in results)
 
 
 def is_aimed(entry: Entry | None) -> bool:

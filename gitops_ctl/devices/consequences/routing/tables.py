@@ -186,9 +186,7 @@ class RouteTables:
 
         if static.is_tracked:
             doubt = f"{router.device} has a tracked route, which is not computed"
-            return Route(
-                static.distance, STATIC, tuple(replace(hop, doubt=doubt, is_plain=False) for hop in hops), doubt
-            )
+            return Route(static.distance, STATIC, tuple(replace(hop, doubt=doubt) for hop in hops), doubt)
         return Route(static.distance, STATIC, hops, hops[0].doubt if all(hop.doubt for hop in hops) else "")
 
     def _list_static_hops(self, router: Router, static: StaticRoute) -> Iterator[Hop]:
