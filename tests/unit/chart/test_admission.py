@@ -39,7 +39,8 @@ def test_the_installation_is_guarded_in_the_namespaces_of_the_chart_unless_it_ma
 def test_every_policy_denies_and_has_the_list_as_parameter_where_it_asks_who_writes():
     namespaces = {"namespaces": ["team-a"]}
     objects = chart_objects({"managedTopology": {"enabled": True, **namespaces}, "networkControllers": namespaces})
-    objects = [obj for obj in objects if obj["metadata"]["name"] != "gitops-ctl-keep-parameters"]
+    tested_elsewhere = ("gitops-ctl-keep-parameters", "gitops-ctl-quarantine")
+    objects = [obj for obj in objects if obj["metadata"]["name"] not in tested_elsewhere]
     policies = {obj["metadata"]["name"]: obj["spec"] for obj in of_kind(objects, "ValidatingAdmissionPolicy")}
     assert set(policies) == {f"gitops-ctl-{path.stem}" for path in (CHART / "policies").glob("*.yaml")}
     for binding in of_kind(objects, "ValidatingAdmissionPolicyBinding"):

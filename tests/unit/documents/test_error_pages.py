@@ -22,8 +22,13 @@ pytestmark = pytest.mark.ci
 PAGES = Path(__file__).parents[3] / "docs/errors"
 CODES = [code for code in ErrorCode if 1001 <= code.value.number < 1100]
 register_domains()
-NO_EXAMPLE = (ErrorCode.DOCUMENT_TOO_LARGE, ErrorCode.CHECK_ENDED, ErrorCode.AUTHORITY_MISSING)
-"""What no document of a page can show: it would have to be as large as the limit, or have a history of signers."""
+NO_EXAMPLE = (
+    ErrorCode.DOCUMENT_TOO_LARGE,
+    ErrorCode.CHECK_ENDED,
+    ErrorCode.AUTHORITY_MISSING,
+    ErrorCode.HOOK_WITHOUT_STAGED,
+)
+"""What no document of a page can show: it would have to be as large as the limit, or have signers or a Git hook."""
 
 REPOSITORY_CODES = [code for code in CODES if code.value.number >= 1040 and code not in NO_EXAMPLE]
 """Raw data and renders, which only the whole command checks."""

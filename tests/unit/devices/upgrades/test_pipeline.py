@@ -454,7 +454,7 @@ async def test_before_the_approval_each_target_shows_its_preflight(
 ) -> None:
     harness = rollout.harness
     (passed,) = harness.get_object(DEVICES, "edge-1")["status"]["preflight"]
-    checks = [{"name": check, "status": "Fail", "message": f"{reason}: as the worker saw it"}]
+    checks = [{"name": check, "status": "Fail", "reason": reason, "message": "as the worker saw it"}]
     harness.change(DEVICES, "edge-1", "status", "preflight", to=[{**passed, "result": "Failed", "checks": checks}])
     harness.change(DEVICES, "edge-2", "status", "preflight", to=None)
     harness.change(ROLLOUTS, "spring", "status", "approval", to=None)
