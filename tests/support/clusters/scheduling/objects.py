@@ -89,7 +89,7 @@ def source(*levels, name="hall", live=True, **status):
     metadata |= {"uid": UID, "generation": 1, "annotations": owned("worker.gpustack.ai/TopologySource", name)}
     ready = {"type": "Ready", **READY}
     reported = {"lastSuccessfulRevision": "hall-7/1", "lastSuccessfulRefreshTime": "2031-04-02T05:30:00Z", **status}
-    return {**obj, "status": {"conditions": [ready], **reported}}
+    return {**obj, "status": {"conditions": [ready], "selectedNodes": 1, **reported}}
 
 
 def snapshot(revision, nodes, *, name="hall"):
