@@ -114,6 +114,7 @@ def build_status(name: str, number: int, ends: list[tuple[str, str, str]]) -> Tr
 async def create_objects(made: BenchEnvironment, ends: dict[str, list[tuple[str, str, str]]], root: str) -> None:
     client = made.client
     await client.delete(_BINDING)  # no worker runs, so the benchmark writes the samples
+    await asyncio.sleep(2.0)  # the server reloads its policies once a second
     await client.create(
         "/api/v1/namespaces", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": _NAMESPACE}}
     )
