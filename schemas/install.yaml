@@ -4479,7 +4479,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -4492,7 +4492,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 automountServiceAccountToken: false
 ---
@@ -4503,7 +4503,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4590,7 +4590,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4728,7 +4728,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4816,7 +4816,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4834,7 +4834,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4852,7 +4852,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4871,7 +4871,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4898,7 +4898,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4919,7 +4919,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4957,7 +4957,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4976,7 +4976,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -4995,7 +4995,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5014,7 +5014,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -5031,7 +5031,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 ---
 apiVersion: v1
@@ -5042,7 +5042,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 data:
   workerNamespace: gpustack-system
@@ -5466,7 +5466,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -6338,7 +6338,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-authorising-annotations
@@ -6356,7 +6356,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-config-status
@@ -6374,7 +6374,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-lock
@@ -6388,7 +6388,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-operations
@@ -6406,7 +6406,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-topology
@@ -6420,7 +6420,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-installation
@@ -6446,7 +6446,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -6466,7 +6466,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-kube-proxy-consent
@@ -6480,7 +6480,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-owner-marks
@@ -6498,7 +6498,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-blocks
@@ -6516,7 +6516,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-deletion
@@ -6530,7 +6530,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-finalizers
@@ -6548,7 +6548,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-deletion
@@ -6562,7 +6562,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-policy
@@ -6580,7 +6580,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-leaves
@@ -6598,7 +6598,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-status
@@ -6616,7 +6616,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-status-writers
@@ -6634,7 +6634,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-records
@@ -6652,7 +6652,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-steering
@@ -6670,7 +6670,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-consents
@@ -6688,7 +6688,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-endpoints
@@ -6702,7 +6702,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-references
@@ -6721,7 +6721,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   replicas: 1
@@ -6755,7 +6755,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: manager
-        image: gitops-ctl:0.6.0
+        image: gitops-ctl:0.7.0
         imagePullPolicy: IfNotPresent
         args:
         - manager
