@@ -231,7 +231,8 @@ def _list_left(
 
     The user has chosen that, or was not asked because the device is known to lack the values.
     """
-    specs = {spec.id: spec for spec in list_newly_enforced(previewed.changed)}
+    unjudged = {diff.name for diff in previewed.preview.diffs if diff.error}
+    specs = {spec.id: spec for spec in list_newly_enforced(previewed.changed) if spec.name not in unjudged}
     asked = {(diff.namespace, diff.name) for diff in previewed.preview.diffs if diff.removable}
     for key, spec in list_enforced(previewed.changed, namespace).items():
         # A held device also has earlier values, which this commit has not shown.

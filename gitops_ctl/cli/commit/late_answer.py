@@ -9,7 +9,7 @@ from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.workflows.changes.deleted_values import find_unanswered, is_unanswered
+from gitops_ctl.workflows.changes.deleted_values import find_held, find_unanswered, is_unanswered
 from gitops_ctl.workflows.changes.draft import require_plain_head
 from gitops_ctl.workflows.changes.forecast import list_enforced
 from gitops_ctl.workflows.projects.trees import open_work_tree
@@ -38,7 +38,9 @@ def plan_late_answer(
         if is_applied and not is_unanswered(live):
             named.pop(key, None)
 
-    diffs = find_unanswered(checkout.store, head, [*named.values()])
+    # A held device may have values from before an earlier enforcing, which it never had.
+    held = [(named[key], live) for key, live in view.configs.items() if key in named and is_unanswered(live)]
+    diffs = find_unanswered(checkout.store, head, [*named.values()]) | find_held(checkout.store, head, held)
     specs = [spec for spec in named.values() if spec.id in diffs]
     files = open_work_tree(checkout.path).files
     if choose_removal([*diffs.values()], choice, may_ask=False):

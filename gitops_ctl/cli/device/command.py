@@ -38,6 +38,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.desired.order import Deletion
 from gitops_ctl.sync.model import InventoryEntry
 from gitops_ctl.sync.prune.plan import PruneSpec, check_size_guard
+from gitops_ctl.workflows.changes.deleted_values import is_unanswered
 from gitops_ctl.workflows.changes.device_files import DeclaredDevice, is_resolved
 from gitops_ctl.workflows.changes.live_devices import (
     LiveDevice,
@@ -240,7 +241,10 @@ def _require_renamable(device: DeclaredDevice, live: LiveDevice) -> None:
     Under a new name, an unfinished change would be sent again, even if it was halted. A device is also refused if one
     of its configuration objects is not named after it.
     """
-    if problem := live.describe_open_change():
+    problem = live.describe_open_change()
+    if any(map(is_unanswered, live.configs.values())):
+        problem = f"{device.name} waits for an answer about deleted values"
+    if problem:
         hint = f"settle that first; `gitops-ctl explain {device.name}` gives the next step"
         raise Refused(f"{problem}; nothing was renamed", code=ErrorCode.USAGE, hint=hint)
     if not live.device or len(live.configs) < len(device.configs):

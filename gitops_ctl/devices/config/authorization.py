@@ -5,7 +5,7 @@ That way only Git can cause a write to a device.
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
@@ -33,7 +33,7 @@ from gitops_ctl.devices.config.dependencies import Enforcement, ListDeletedValue
 from gitops_ctl.devices.config.model import HALTED_CHANGE, OUTAGE, ConfigState, DeclaredConfig, SeenCommit
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.outages.consent import is_guarded
-from gitops_ctl.devices.config.plan.records import RecordGap, build_records, find_gap
+from gitops_ctl.devices.config.plan.records import build_records, find_gap
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.attribution.declared import DeclarationReader, GitDeclaration, OwnedObject, check_spec
@@ -60,6 +60,12 @@ class _CheckedSpec(NamedTuple):
         if self.declaration and self.declaration.deleted_values and self.applied_commit != config.state.applied_commit:
             return False
         return self.marked == config.marked and self.spec_digest == config.spec_digest
+
+
+class _Compared(NamedTuple):
+    config: ConfigState
+    declaration: DeclaredConfig
+    document: Document
 
 
 class _SpecDigest(NamedTuple):
@@ -147,54 +153,47 @@ class ConfigAuthorizer:
         return frozenset(key for key, marked in devices.items() if known[key, marked])
 
     async def _check_all(self, configs: Mapping[ObjectId, CachedConfig]) -> dict[NamespacedName, DeclaredConfig | None]:
-        """Return what Git declares for these configurations, with the earlier commits that their devices lack."""
+        """Return what Git declares for these configurations, with what its history says about their devices."""
         declared = await self._reader.read_all({identity: config.marked for identity, config in configs.items()})
-        declarations = {}
+        declarations: dict[NamespacedName, DeclaredConfig | None] = {}
         revisions = {}
-        gaps: dict[tuple[NamespacedName, str], dict[NamespacedName, RecordGap]] = defaultdict(dict)
+        groups: dict[tuple[NamespacedName, str], list[_Compared]] = defaultdict(list)
         for identity, config in configs.items():
             declaration = declarations[config.state.key] = await self._compare(config, declared[identity])
-            revision = declared[identity].revision
-            if declaration and revision and (gap := find_gap(config.state, declaration)):
-                revisions[revision.source, revision.commit] = revision
-                gaps[revision.source, revision.commit][config.state.key] = gap
-
-        # One read of the repository serves all devices of a commit.
-        for source, own in gaps.items():
-            answers = await asyncio.to_thread(self._list_earlier_commits, revisions[source], [*own.values()])
-            for key, lacked in zip(own, answers, strict=True):
-                declarations[key] = replace(declarations[key] or DeclaredConfig(), lacked_commits=lacked)
-
-        await self._add_deleted_values(declarations, configs, declared)
-        return declarations
-
-    async def _add_deleted_values(
-        self,
-        declarations: dict[NamespacedName, DeclaredConfig | None],
-        configs: Mapping[ObjectId, CachedConfig],
-        declared: Mapping[ObjectId, GitDeclaration],
-    ) -> None:
-        """Put into `declarations` the values that were deleted before enforcing, and for which Git has no answer."""
-        revisions = {}
-        enforced: dict[tuple[NamespacedName, str], dict[NamespacedName, Enforcement]] = defaultdict(dict)
-        for identity, config in configs.items():
-            declaration = declarations[config.state.key]
             document = declared[identity].document
             revision = declared[identity].revision
-            if (
-                declaration
-                and document
-                and revision
-                and (found := _find_enforcement(config.state, declaration, document))
-            ):
+            if declaration and document and revision:
                 revisions[revision.source, revision.commit] = revision
-                enforced[revision.source, revision.commit][config.state.key] = found
+                groups[revision.source, revision.commit].append(_Compared(config.state, declaration, document))
 
-        for source, own in enforced.items():
-            answers = await asyncio.to_thread(self._list_deleted_values, revisions[source], [*own.values()])
-            for key, enforcement in own.items():
-                if keys := answers.get(enforcement.document.id):
-                    declarations[key] = replace(declarations[key] or DeclaredConfig(), deleted_values=keys)
+        for source, group in groups.items():
+            declarations |= await self._add_history(revisions[source], group)
+        return declarations
+
+    async def _add_history(
+        self, revision: AcceptedRevision, group: Sequence[_Compared]
+    ) -> dict[NamespacedName, DeclaredConfig]:
+        """Return the declarations with the earlier commits that their devices lack, and unanswered deleted values.
+
+        One read of the repository serves all devices of the revision.
+        """
+        declarations = {item.config.key: item.declaration for item in group}
+        gaps = {item.config.key: gap for item in group if (gap := find_gap(item.config, item.declaration))}
+        if gaps:
+            answers = await asyncio.to_thread(self._list_earlier_commits, revision, [*gaps.values()])
+            for key, lacked in zip(gaps, answers, strict=True):
+                declarations[key] = replace(declarations[key], lacked_commits=lacked)
+
+        enforcements = {
+            config.key: Enforcement(document, config.applied_commit, config.created)
+            for config, _, document in group
+            if _may_be_first_write(config, declarations[config.key])
+        }
+        if enforcements:
+            deleted = await asyncio.to_thread(self._list_deleted_values, revision, [*enforcements.values()])
+            for key, enforcement in enforcements.items():
+                declarations[key] = replace(declarations[key], deleted_values=deleted.get(enforcement.document.id, ()))
+        return declarations
 
     async def _compare(self, config: CachedConfig, declared: GitDeclaration) -> DeclaredConfig | None:
         """Return what Git declares for a live configuration; None if Git has not been read yet.
@@ -232,16 +231,14 @@ class ConfigAuthorizer:
         return known.spec_digest
 
 
-def _find_enforcement(config: ConfigState, declaration: DeclaredConfig, document: Document) -> Enforcement | None:
-    """Return what Git is asked about deleted values; None unless the next write may be the first since `report`."""
+def _may_be_first_write(config: ConfigState, declaration: DeclaredConfig) -> bool:
+    """Return True if the next write may be the first since `report`."""
     if declaration.problem or declaration.drift_policy != "revert" or not declaration.commit:
-        return None
+        return False
 
     # The usual commit costs no read: the device has had this spec, or the one before it.
     earlier = (item.commit for item in (build_records(config, declaration) or ())[:2])
-    if config.applied_commit in (declaration.commit, *earlier):
-        return None
-    return Enforcement(document, config.base_commit or declaration.commit, is_applied=bool(config.applied_commit))
+    return config.applied_commit not in (declaration.commit, *earlier)
 
 
 def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> DeclaredConfig:

@@ -20,15 +20,11 @@ from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 
 class Enforcement(NamedTuple):
-    """An enforced configuration in Git, and how far its live object has got.
-
-    `base` is `ConfigState.base_commit`, or for a new object the commit of its spec. `is_applied` says that the device
-    has had that commit, and was not only compared with it.
-    """
+    """An enforced configuration in Git, with the `ConfigState` fields that say how far its live object has got."""
 
     document: Document
-    base: str
-    is_applied: bool
+    applied_commit: str
+    created: str
 
 
 ListDeletedValues: TypeAlias = Callable[[AcceptedRevision, Sequence[Enforcement]], Mapping[ObjectId, tuple[str, ...]]]

@@ -1,17 +1,31 @@
 """Read the versions that device configurations had in Git since they were last enforced."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from itertools import dropwhile
-from typing import TypeAlias
+from contextlib import suppress
+from itertools import takewhile
+from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import PathChange, diff_trees
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_configs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 
-_Continues: TypeAlias = Callable[[Sequence[EarlierSpec]], bool]
+_BATCH: Final = 100
+"""A rebuilt cluster asks about the whole fleet, whose versions must not be in memory at once."""
+
+Continues: TypeAlias = Callable[[Sequence[EarlierSpec], str], bool]
+"""Says whether older versions are wanted, given a history and a commit that has its last version."""
+
+
+class _Step(NamedTuple):
+    """A step back from `child` to one of its parents. `merged` are the further parents whose branches are read too."""
+
+    child: str
+    parent: str
+    merged: Sequence[str]
 
 
 def load_histories(
@@ -27,65 +41,54 @@ def load_histories(
         old = _find_predecessor(spec, before)
         histories[spec.id] = [EarlierSpec(changed.parent, old)] if old else []
 
-    _extend(store, changed.parent, list(histories.values()), _continues)
+    _extend(store, _walk_back(store, changed.parent), list(histories.values()), _lacks_enforced)
     return histories
 
 
-def load_unenforced(
-    store: ObjectStore, commit: str, specs: Iterable[DeclaredSpec], is_recent: Callable[[EarlierSpec], bool] = bool
-) -> dict[ObjectId, list[EarlierSpec]]:
-    """Return the history of each of `specs`, which `commit` enforces, from before the commit that enforced it.
-
-    It is empty if the configuration was enforced from its start, since its device was renamed or replaced, or already
-    in a version that is not `is_recent`.
-    """
-
-    def continues(history: Sequence[EarlierSpec]) -> bool:
-        if not all(map(_is_enforced, history)):
-            return _continues(history)
-        devices = {(item.spec.device, item.spec.settings.get("replacement")) for item in history}
-        return len(devices) == 1 and is_recent(history[-1])
-
-    histories = {spec.id: [EarlierSpec(commit, spec)] for spec in specs}
-    _extend(store, commit, list(histories.values()), continues)
-    return {key: list(dropwhile(_is_enforced, history)) for key, history in histories.items()}
+def load_versions(
+    store: ObjectStore, commit: str, specs: Sequence[DeclaredSpec], continues: Continues
+) -> Iterator[list[EarlierSpec]]:
+    """Yield for each of `specs` its version in `commit`, and then the earlier ones for as long as it `continues`."""
+    for start in range(0, len(specs), _BATCH):
+        histories = [[EarlierSpec(commit, spec)] for spec in specs[start : start + _BATCH]]
+        _extend(store, _walk_back(store, commit), histories, continues)
+        yield from histories
 
 
-def _extend(store: ObjectStore, commit: str, histories: Sequence[list[EarlierSpec]], continues: _Continues) -> None:
-    """Add the versions from before `commit` to each history, for as long as it `continues`."""
-    unfinished = list(filter(continues, histories))
-    commits = _walk_changes(store, commit)
-    while unfinished and (step := next(commits, None)):
-        unfinished = list(filter(continues, _add_versions(store, unfinished, *step)))
-
-
-def _is_enforced(version: EarlierSpec) -> bool:
+def is_enforced(version: EarlierSpec) -> bool:
+    """Return True if the drift policy of a version is `revert`."""
     return version.spec.settings["driftPolicy"] == "revert"
 
 
-def _continues(history: Sequence[EarlierSpec]) -> bool:
-    return bool(history) and not _is_enforced(history[-1])
+def _extend(
+    store: ObjectStore, steps: Iterable[_Step], histories: Sequence[list[EarlierSpec]], continues: Continues
+) -> None:
+    """Add to each history the versions along `steps`, for as long as it `continues`."""
+    for step in steps:
+        histories = [history for history in histories if continues(history, step.child)]
+        if not histories:
+            return
+        histories = _add_versions(store, histories, step)
+
+
+def _lacks_enforced(history: Sequence[EarlierSpec], _commit: str) -> bool:
+    return bool(history) and not is_enforced(history[-1])
 
 
 def _find_predecessor(spec: DeclaredSpec, before: dict[ObjectId, DeclaredSpec]) -> DeclaredSpec | None:
     return before.get(spec.id) or before.get(spec.id._replace(name=spec.former_name))
 
 
-def _walk_changes(store: ObjectStore, commit: str) -> Iterator[tuple[str, Sequence[PathChange]]]:
-    """Yield each first parent from `commit` backwards, with the files that its child changed."""
-    while commit and (links := store.links(commit)).parents:
-        commit = links.parents[0]
-        try:
-            tree = store.links(commit).tree
-        except NotFound:  # the edge of a shallow clone
-            return
-        yield commit, diff_trees(store, tree, links.tree)
+def _walk_back(store: ObjectStore, commit: str) -> Iterator[_Step]:
+    """Yield the steps along the first parents of `commit`. The edge of a shallow clone ends them."""
+    while commit and (parents := store.links(commit).parents) and store.contains(parents[0]):
+        yield _Step(commit, parents[0], parents[1:])
+        commit = parents[0]
 
 
-def _add_versions(
-    store: ObjectStore, histories: Sequence[list[EarlierSpec]], parent: str, files: Sequence[PathChange]
-) -> list[list[EarlierSpec]]:
-    """Add the version in `parent` to each history whose file is among `files`. Return those that may have more."""
+def _add_versions(store: ObjectStore, histories: Sequence[list[EarlierSpec]], step: _Step) -> list[list[EarlierSpec]]:
+    """Add the earlier versions to each history whose file differs in the parent. Return those that may have more."""
+    files = diff_trees(store, store.links(step.parent).tree, store.links(step.child).tree)
     touched = {file.path for file in files} & {history[-1].spec.file for history in histories}
     if not touched:
         return list(histories)
@@ -96,13 +99,39 @@ def _add_versions(
         if file.path in touched or file.new is None
         for document in load_configs(store, file.path, file.old)
     }
+    # A file that one commit has broken has older versions.
+    readable = {spec.file for spec in before.values()}
+    touched -= {file.path for file in files if file.old and file.path not in readable}
+    unfinished = [history for history in histories if history[-1].spec.file not in touched]
+    changed = [
+        (history, _find_predecessor(history[-1].spec, before))
+        for history in histories
+        if history[-1].spec.file in touched
+    ]
 
-    unfinished = []
-    for history in histories:
-        spec = history[-1].spec
-        if spec.file in touched:
-            if (old := _find_predecessor(spec, before)) is None:
-                continue
-            history.append(EarlierSpec(parent, old))
-        unfinished.append(history)
+    # A branch can import values and delete them again, so that no commit of the main line has them.
+    unowned = [history for history, old in changed if old is None or old.settings["driftPolicy"] != "revert"]
+    if unowned:
+        for tip in step.merged:
+            _add_merged_versions(store, unowned, step, tip)
+
+    for history, old in changed:
+        if old is not None:
+            history.append(EarlierSpec(step.parent, old))
+            unfinished.append(history)
     return unfinished
+
+
+def _add_merged_versions(store: ObjectStore, histories: Sequence[list[EarlierSpec]], merge: _Step, tip: str) -> None:
+    """Add the versions that were not enforced on the branch that ends at `tip`."""
+    own: set[str] = set()
+    with suppress(NotFound):  # a shallow clone lacks the branch
+        own.update(list_commits_between(store, merge.parent, tip))
+    if not own:
+        return
+
+    branches = [history[-1:] for history in histories]
+    steps = (_Step(merge.child, tip, ()), *takewhile(lambda step: step.parent in own, _walk_back(store, tip)))
+    _extend(store, steps, branches, lambda _history, _commit: True)
+    for history, branch in zip(histories, branches, strict=True):
+        history.extend(version for version in branch[1:] if not is_enforced(version))

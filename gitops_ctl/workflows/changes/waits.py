@@ -215,10 +215,11 @@ def _forecast_plan(item: DraftWrite, live: ConfigState, generation: int) -> Publ
 def _find_lasting_reason(item: DraftWrite, last_grant: Grant | None) -> str:
     """Return the reason in the last status that the draft does not end, and that the planner cannot find again here."""
     write = item.write
+    old = write.old or write.new
     grant = last_grant.reason if last_grant else ""
 
     # These depend on the fleet policy, or on objects that were not read.
-    keeps_keys = (write.old or write.new).configuration.keys() <= write.new.configuration.keys()
+    keeps_keys = old.configuration.keys() <= write.new.configuration.keys()
     is_lasting = (grant == GrantReason.CONFLICT and keeps_keys) or grant in (
         GrantReason.DEVICE_NOT_MANAGED,
         GrantReason.DEVICE_DIFFERS,
@@ -226,7 +227,6 @@ def _find_lasting_reason(item: DraftWrite, last_grant: Grant | None) -> str:
     if is_lasting and not item.edits_device:
         return grant
 
-    old = write.old or write.new
     leaves = old.settings.get(ANNOTATION_LEAVE_DELETED) != write.new.settings.get(ANNOTATION_LEAVE_DELETED)
     has_answer = leaves or old.removals != write.new.removals
     if grant == GrantReason.DELETED_VALUES_UNANSWERED and not has_answer:

@@ -255,7 +255,8 @@ def test_a_rename_is_refused_for_a_name_in_use_and_during_an_open_change(network
     refuse(network, "device", "rename", "access-2", "Access_1", "--yes", code=ErrorCode.DUPLICATE_IDENTITY)
     refuse(network, "device", "rename", "access-2", "x" * 64, "--yes")
     failure = {"outcome": {"generation": 1, "result": "RolledBack"}}
-    for status in ({"attempt": "record"}, {"grant": {"state": "Halted"}}, failure):
+    held = {"grant": {"state": "Waiting", "reason": "DeletedValuesUnanswered"}}
+    for status in ({"attempt": "record"}, {"grant": {"state": "Halted"}}, failure, held):
         patch(IOSXE_CONFIG, "access-2", {"status": status}, subresource="status")
         refuse(network, "device", "rename", "access-2", "floor-2", "--yes")
         patch(IOSXE_CONFIG, "access-2", {"status": dict.fromkeys(status)}, subresource="status")

@@ -53,6 +53,10 @@ def judge_removals(
     try:
         return RemovalJudge(new, history, LiveConfig(live), keys, is_replaced=is_replaced).judge(diff)
     except Refused as error:
+        # An earlier version with a mistake must not hide the values of the others.
+        valid = [*history[:1], *(item for item in history[1:] if not compare_specs(item.spec, new).error)]
+        if len(valid) < len(history):
+            return judge_removals(diff, new, valid, live)
         return replace(diff, notes=(*diff.notes, f"not known: whether it loses what left the data ({error.message})"))
 
 

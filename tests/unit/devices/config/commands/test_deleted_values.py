@@ -154,3 +154,30 @@ def test_a_device_that_is_being_enforced_gets_no_late_answer(edited, monkeypatch
     monkeypatch.setattr(late_answer, "read_cluster", lambda *_: view)
     edited.commit("--enforce", "sw1", "--deleted-values", "remove")
     assert read_removals(edited) == []
+
+
+def test_a_device_that_is_held_again_gets_the_answer_about_its_first_enforcing(edited, monkeypatch):
+    enforce_with_plain_git(edited)
+    for old, new in (("revert", "report"), ("report", "revert")):
+        edited.checkout.edit("site/sw1.yaml", f"driftPolicy: {old}", f"driftPolicy: {new}")
+        edited.checkout.commit()
+    live = {"spec": {"driftPolicy": "revert"}, "status": {"grant": {"reason": "DeletedValuesUnanswered"}}}
+    view = ClusterView(configs={NamespacedName("net", "sw1"): live})
+    monkeypatch.setattr(late_answer, "read_cluster", lambda *_: view)
+    done = edited.commit("--enforce", "sw1", "--deleted-values", "remove")
+    assert (list_signs(done), read_removals(edited)) == ({"-"}, [DELETED])
+
+
+def test_the_values_of_a_merged_branch_are_asked_about(repo):  # noqa: F811
+    repo.git("checkout", "-b", "topic")
+    for old, new in (("[20]", "[20, 30]"), ("[20, 30]", "[20]")):
+        repo.checkout.edit(GROUP, f"ids: {old}", f"ids: {new}")
+        repo.checkout.resolve()
+        repo.checkout.commit()
+    repo.checkout.edit("site/sw1.yaml", "driftPolicy: report", "driftPolicy: revert")
+    repo.checkout.commit()
+    repo.git("checkout", "-")
+    base = repo.git("rev-parse", "HEAD")
+    repo.git("merge", "--no-ff", "-m", "Merge", "topic")
+    (problem,) = list_problems(repo, base)
+    assert "vlan.vlans[id=30]" in problem.message
