@@ -1,6 +1,6 @@
 """`status.verdict`: what `gitops-ctl status` says of an object, stored by the manager for kubectl.
 
-It is in the CRDs but in no status model. So every other writer is blind to it, as all are up to 0.4.0.
+It is in the CRDs but in no status model. So every other writer is blind to it.
 """
 
 from typing import Annotated, Literal

@@ -127,5 +127,6 @@ class TopologyInventory:
             access=digest_device_access(obj),
             former_name=get_str(obj, "metadata", "annotations", ANNOTATION_RENAMED_FROM),
             other_release=describe_other_release(get_str(report, "release")) if report else "",
+            is_unreported=not report,
         ).with_neighbors(obj)
         return _Device(_get_form(entry.value), state, OwnedObject(entry.uid, parse_owner(obj)), session)

@@ -1,6 +1,5 @@
 """Cluster options shared by commands, and a client that lives as long as one command."""
 
-import asyncio
 import functools
 import os
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
@@ -17,6 +16,7 @@ from gitops_ctl.cli.output import echo_before_questions, echo_once
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.workflows.checkout.cluster import ClusterChoice, build_unreachable_hint, choose_cluster
 
 if TYPE_CHECKING:
@@ -154,13 +154,9 @@ def run_with_client(target: ClusterTarget, job: Callable[["KubeClient"], Awaitab
         async with connect(target) as client:
             return await job(client)
 
-    return asyncio.run(run())
+    return run_loop(run())
 
 
 def run_async(awaitable: Awaitable[T]) -> T:
     """Run a command's coroutine to completion."""
-
-    async def waiting() -> T:
-        return await awaitable
-
-    return asyncio.run(waiting())
+    return run_loop(awaitable)

@@ -2,11 +2,11 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from gitops_ctl.cli.connection import ClusterTarget, connect
+from gitops_ctl.core.threads import ThreadPool
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -57,6 +57,6 @@ def _run_and_end_threads(runner: asyncio.Runner, coroutine: Coroutine[Any, Any, 
 
     A process with an idle thread does not fork, so the command would resolve a large fleet on one core.
     """
-    with ThreadPoolExecutor() as executor:
+    with ThreadPool() as executor:
         runner.get_loop().set_default_executor(executor)
         return runner.run(coroutine)

@@ -7,6 +7,7 @@ a status message, which can repeat text from Git or from a device.
 import shlex
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from itertools import takewhile
 from typing import Final, Self
 
 FILE: Final = "FILE"
@@ -36,6 +37,18 @@ class NextStep:
     @property
     def needs_file(self) -> bool:
         return FILE in self.words
+
+    def is_named_in(self, cause: str) -> bool:
+        """Return True if a cause has the command.
+
+        The cause may name the file, leave out the namespace, or resume more than one device.
+        """
+        if not self.words:
+            return False
+        if self.words[1] == "resume":
+            return "`gitops-ctl resume " in cause
+        start = takewhile(lambda word: word not in (FILE, "-n"), self.words)
+        return f"`{shlex.join(start)}" in cause
 
     def format_command(self, cluster_options: Sequence[str] = ()) -> str:
         """Return the shell-quoted command, with `then` after `&&`. `cluster_options` are added if `uses_cluster`."""

@@ -1,13 +1,24 @@
-"""Bounded concurrency and cancellation for asyncio."""
+"""The event loop of a process, bounded concurrency and cancellation."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, TypeVar
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.threads import ThreadPool
 
 ItemT = TypeVar("ItemT")
 ResultT = TypeVar("ResultT")
+
+
+def run_loop(awaitable: Awaitable[ResultT]) -> ResultT:
+    """Like `asyncio.run`, with a `ThreadPool` for the jobs of `asyncio.to_thread`."""
+
+    async def run() -> ResultT:
+        asyncio.get_running_loop().set_default_executor(ThreadPool(thread_name_prefix="asyncio"))
+        return await awaitable
+
+    return asyncio.run(run())  # noqa: TID251 - the one place
 
 
 async def map_bounded(

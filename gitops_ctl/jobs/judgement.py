@@ -1,9 +1,7 @@
 """The verdict on one object, and the form in which the manager stores it for kubectl. No I/O."""
 
-import shlex
 from collections.abc import Iterable
 from dataclasses import dataclass
-from itertools import takewhile
 from typing import Final
 
 from gitops_ctl.api.fields import DueConsent
@@ -12,7 +10,7 @@ from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.next_step import FILE, NextStep
+from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.jobs.state import Finding
 from gitops_ctl.kube.resources import Resource
 
@@ -110,24 +108,11 @@ def _describe_steps(steps: tuple[NextStep, ...], cause: str) -> list[str]:
 
     texts = []
     first = steps[0]
-    if not _has_command(cause, first):
+    if not first.is_named_in(cause):
         texts.append(truncate(f"next: {first.describe()} {first.url}".rstrip(), limit=_NEXT_STEP_LIMIT))
     if by_hand := next((step.kubectl for step in steps if step.kubectl), ""):
         texts.append(truncate(by_hand, limit=_NEXT_STEP_LIMIT))
     return texts
-
-
-def _has_command(cause: str, step: NextStep) -> bool:
-    """Return True if a cause has the command of a step.
-
-    The cause may name the file, leave out the namespace, or resume more than one device.
-    """
-    if not step.words:
-        return False
-    if step.words[1] == "resume":
-        return "`gitops-ctl resume " in cause
-    start = takewhile(lambda word: word not in (FILE, "-n"), step.words)
-    return f"`{shlex.join(start)}" in cause
 
 
 def _describe_consents(consents: tuple[DueConsent, ...]) -> list[str]:

@@ -151,9 +151,12 @@ def _compare_controller(live: JsonObject, declared: GitDeclaration) -> str:
 
 
 def _describe_worker_release(controller: JsonObject) -> str:
-    """Say that the worker which last probed the controller runs another release; "" if it does not, or none has."""
+    """Say that the worker is not known to run the manager's release; "" if it is."""
     status = get_object(controller, "status")
-    return describe_other_release(get_str(status, "workerRelease")) if "lastAttemptTime" in status else ""
+    release = get_str(status, "workerRelease")
+    if not release and "lastAttemptTime" not in status:
+        return "waiting for the first report of the controller's worker"
+    return describe_other_release(release)
 
 
 def _withhold(grant: ConfigGrant, message: str, *, state: str = "Waiting") -> ConfigGrant:

@@ -104,5 +104,6 @@ class NetworkControllerManager(ManagedController):
 def _get_inputs(obj: JsonObject | None) -> list[JsonValue]:
     """Return the fields whose change needs a reconcile. A deletion is covered, since it raises the generation."""
     metadata = get_object(obj or {}, "metadata")
-    release = get_str(obj or {}, "status", "workerRelease")
-    return [release, *(metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations"))]
+    status = get_object(obj or {}, "status")
+    worker = (get_str(status, "workerRelease"), "lastAttemptTime" in status)
+    return [*worker, *(metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations"))]

@@ -4,7 +4,6 @@ It reads a request from stdin, and writes `{}` or `{"problem": ...}` to stdout. 
 status codes and names of exception types only, because libraries and servers quote the URL.
 """
 
-import asyncio
 import json
 import logging
 import os
@@ -23,6 +22,7 @@ from gitops_ctl.core.proxy import ALWAYS_DIRECT, build_proxy_error, find_proxy, 
 from gitops_ctl.core.sandbox.limits import die_with_parent
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.linux import memory_file
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
 
 _STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
@@ -39,7 +39,7 @@ def main() -> None:
     os.environ.update({name: str(value) for name, value in get_object(request, "environment").items()})
     try:
         with redirect_stdout(sys.stderr):
-            response = _send_chat(request) if "chat" in request else asyncio.run(_post_webhook(request))
+            response = _send_chat(request) if "chat" in request else run_loop(_post_webhook(request))
     except GitopsError as error:
         response = {"problem": f"{error.subject}: {error.message}".removeprefix(": ")}
     except Exception as error:  # noqa: BLE001 - its text may quote the URL

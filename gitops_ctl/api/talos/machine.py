@@ -47,6 +47,8 @@ class MachineObservation(Model):
 
     at: Timestamp
     """Time of the observation."""
+    release: Version = ""
+    """Release of gitops-ctl that the worker runs. No new `spec.cni.helm` is authorized unless that is the manager's."""
     version: Version = ""
     """Talos version."""
     type: Annotated[str, Field(max_length=32)] = ""

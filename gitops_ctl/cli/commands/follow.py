@@ -241,7 +241,7 @@ def _print_migration(progress: MigrationProgress) -> None:
 def _print_step(step: FollowStep, *, advised: dict[str, str], err: bool, is_onboarded: bool) -> None:
     """Print the stage of one object. In a checkout of `onboard`, a source or a Sync is called "repository".
 
-    Each advice is printed once. `advised` remembers for which object.
+    Each advice is printed once, and not if the message has its command. `advised` remembers for which object.
     """
     kind = "repository" if is_onboarded and not step.is_object else step.kind
     name = step.name if step.is_device else f"{kind} {step.name}"
@@ -249,12 +249,14 @@ def _print_step(step: FollowStep, *, advised: dict[str, str], err: bool, is_onbo
         step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
     echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
-    if not step.next_step:
+    advices = [advice for advice in (step.next_step, *step.other_steps) if advice not in step.named_steps]
+    if not step.next_step or not advices:
         return
 
-    first = f"as for {advised[step.next_step]} above" if step.next_step in advised else step.next_step
-    echo(f"  next: {first}", *(f"  or:   {other}" for other in step.other_steps if other not in advised), err=err)
-    for advice in (step.next_step, *step.other_steps):
+    first, *others = advices
+    first = f"as for {advised[first]} above" if first in advised else first
+    echo(f"  next: {first}", *(f"  or:   {other}" for other in others if other not in advised), err=err)
+    for advice in advices:
         advised.setdefault(advice, name)
 
 

@@ -1,6 +1,5 @@
 """`gitops-ctl notify-test`: send a test message to the endpoints of a server, or to those of a file."""
 
-import asyncio
 from pathlib import Path
 
 import click
@@ -10,6 +9,7 @@ from gitops_ctl.cli.output import echo, report_error
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, TransientError
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.notify.options import load_settings
 from gitops_ctl.notify.trial import send_trial
@@ -49,7 +49,7 @@ def notify_test(file: Path | None, names: tuple[str, ...], directory: Path | Non
         raise click.UsageError(f"{path} has no endpoint {unknown[0]!r}, only: {', '.join(known)}")
 
     trial = send_trial(settings, names, clock=SystemClock()) if file else request_trial(system, names)
-    failures = asyncio.run(trial)
+    failures = run_loop(trial)
     for name, failure in failures.items():
         if failure:
             hint = "correct the endpoint, or make it reachable"

@@ -1,6 +1,5 @@
 """`gitops-ctl server reset-database`: replace a damaged database with an empty one, for a restore."""
 
-import asyncio
 import sys
 from pathlib import Path
 
@@ -11,6 +10,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.progress import open_progress
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.server.backup_schedule import read_last_backup
 from gitops_ctl.server.cluster.damage import choose_place_aside, find_damage, format_restore_command, set_aside
@@ -81,7 +81,7 @@ def _replace_database(system: SystemDirectory, options: SystemOptions, place: Pa
         run_command("systemctl", "start", SERVICE)
         return
 
-    asyncio.run(take_down(system, purge=False))
+    run_loop(take_down(system, purge=False))
     set_aside(system, place)
     with open_progress(sys.stderr) as progress:
-        asyncio.run(bring_up(options.build_request(system.path), progress=progress, clock=SystemClock()))
+        run_loop(bring_up(options.build_request(system.path), progress=progress, clock=SystemClock()))

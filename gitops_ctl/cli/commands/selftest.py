@@ -21,6 +21,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.progress import open_progress
+from gitops_ctl.core.tasks import run_loop
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.access.config_text.fetching import build_command_endpoint
 from gitops_ctl.devices.access.config_text.saved import SavedConfiguration
@@ -130,6 +132,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
             report.skip_after((*READS, *ALL_WRITES), LOGIN)
         else:
             with recorder.listen() if recorder else nullcontext(), asyncio.Runner() as runner:
+                runner.get_loop().set_default_executor(ThreadPool())
                 _run_checks(runner, device, request)
     finally:
         _write_report(report, output)
@@ -137,7 +140,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
             results = report.omit_text_lines().to_json()
             public = report.list_public_texts()
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
-            echo(*asyncio.run(write), err=True)
+            echo(*run_loop(write), err=True)
     first_rows = ((AVAILABLE, request.write), (TABLES, request.tables), (CUT_SHOWS, request.cut))
     asked = [item for item, is_asked in first_rows if is_asked]
     has_started = all(report.get_verdict(item) is not SelftestVerdict.NOT_TRIED for item in asked)

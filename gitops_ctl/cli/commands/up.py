@@ -1,6 +1,5 @@
 """`gitops-ctl up` and `gitops-ctl down`: start and stop a local control plane with the manager."""
 
-import asyncio
 import shlex
 import shutil
 import sys
@@ -26,6 +25,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import open_progress
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.server.forge.gitea import GiteaDirectory
 from gitops_ctl.server.lab_processes import stop_demos, stop_labs
 from gitops_ctl.server.options import SystemOptions
@@ -147,9 +147,9 @@ def up(  # noqa: PLR0913 - one parameter per option
         if foreground:
             if not system.is_locked():
                 options.save(system)
-            asyncio.run(run_in_foreground(request, progress=progress, clock=SystemClock()))
+            run_loop(run_in_foreground(request, progress=progress, clock=SystemClock()))
             return
-        state = asyncio.run(bring_up(request, progress=progress, clock=SystemClock()))
+        state = run_loop(bring_up(request, progress=progress, clock=SystemClock()))
     if not is_elsewhere:
         options.save(system)
     write_result(_build_result(state), form=output)
@@ -256,11 +256,11 @@ def down(purge: bool, yes: bool, directory: Path) -> None:
         echo(*_describe_purge(system), err=True)
         if sys.stdin.isatty() and not yes:
             click.confirm("Delete it?", abort=True, err=True)
-    demos = asyncio.run(stop_demos(system.path))
+    demos = run_loop(stop_demos(system.path))
     for name in demos:
         echo(f"stopped and removed `gitops-ctl {name}`", err=True)
-    was_up = asyncio.run(take_down(system, purge=purge))
-    labs = asyncio.run(stop_labs()) if system.path == default_directory() else []
+    was_up = run_loop(take_down(system, purge=purge))
+    labs = run_loop(stop_labs()) if system.path == default_directory() else []
     for name in labs:
         echo(f"stopped the {name} lab", err=True)
     if was_up or not (demos or labs):

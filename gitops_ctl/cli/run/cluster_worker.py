@@ -4,7 +4,6 @@ It needs no leader election: the first worker to claim a request executes it. On
 running actions finish within their timeout. The next worker settles unfinished ones from the observed state.
 """
 
-import asyncio
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -21,6 +20,7 @@ from gitops_ctl.cli.run.controller_worker import controller
 from gitops_ctl.cli.run.device_worker import device
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
@@ -104,7 +104,7 @@ worker.add_command(device)
 @group_options("settings", ClusterWorkerSettings)
 def cluster(settings: ClusterWorkerSettings) -> int:
     """Observe Talos machines and target clusters and execute operations until SIGTERM."""
-    return asyncio.run(run_worker(replace(settings, identity=make_replica_identity(settings.identity))))
+    return run_loop(run_worker(replace(settings, identity=make_replica_identity(settings.identity))))
 
 
 async def run_worker(settings: ClusterWorkerSettings) -> int:

@@ -1,11 +1,11 @@
 """`gitops-ctl worker controller`: the worker that connects to one network controller, such as Catalyst Center."""
 
-import asyncio
 from pathlib import Path
 
 import click
 
 from gitops_ctl.cli.run.options import kubeconfig_option, process_options
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.network_controllers.model import ControllerIdentity, WorkerBinding
 
 
@@ -52,4 +52,4 @@ def controller(  # noqa: PLR0913 - one parameter per option
         health_address=health_address,
         metrics_address=metrics_address,
     )
-    return asyncio.run(run_controller_worker(settings))
+    return run_loop(run_controller_worker(settings))

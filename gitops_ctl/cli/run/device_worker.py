@@ -4,12 +4,10 @@ They need no leader election. A device has one network worker Pod and one node w
 API counts only for the Pod that its token is bound to.
 """
 
-import asyncio
 import gc
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import fields
 from functools import partial
 from pathlib import Path
@@ -25,6 +23,7 @@ from gitops_ctl.cli.run.device_options import image_source_allow_option, unsaved
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.imports import import_without
 from gitops_ctl.core.system.process import watch_shutdown_signals
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
@@ -166,7 +165,7 @@ def device(settings: DeviceWorkerSettings) -> int:
         raise click.UsageError("--read-only cannot be used with --plane node, which must write Nodes")
     if settings.plane == "node" and settings.share.total > 1:
         raise click.UsageError("--share cannot be used with --plane node: a namespace has one node worker")
-    return asyncio.run(run_worker(settings))
+    return run_loop(run_worker(settings))
 
 
 async def run_worker(settings: DeviceWorkerSettings) -> int:
@@ -177,9 +176,6 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
     """
     import_without("paramiko", "invoke")  # 2 MiB for SSH configuration files, which we never read
     from gitops_ctl.app import device_worker  # noqa: PLC0415 - the clients of devices are not needed for a help text
-    from gitops_ctl.devices.access.xml_threads import separate_xml_names  # noqa: PLC0415 - as above
-
-    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(initializer=separate_xml_names))
 
     # Configuration trees have no cycles, yet at the default threshold a sixth of a change would go into scanning them.
     gc.freeze()

@@ -1,6 +1,5 @@
 """`gitops-ctl manager`: parse the options and run the manager."""
 
-import asyncio
 import functools
 import gc
 from collections.abc import Callable
@@ -20,6 +19,7 @@ from gitops_ctl.cli.scheduling.options import topology_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.process import make_replica_identity
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
@@ -164,7 +164,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
     # planning.
     gc.freeze()
     gc.set_threshold(*_GC_THRESHOLDS)
-    return asyncio.run(run_manager(settings))
+    return run_loop(run_manager(settings))
 
 
 def build_lease_timing(duration_s: float) -> LeaseTiming:

@@ -119,6 +119,7 @@ def parse_machine(obj: JsonObject) -> Machine:
         has_base=bool(get_object(obj, "spec", "configSecretRef")),
         renders_proxy=get_bool(observed, "rendersKubeProxy", default=get_str(observed, "kubeProxy") == "enabled"),
         pending=decode_list(PendingChange, observed, "pending") if observed else None,
+        worker_release=get_str(observed, "release") if observed else None,
     )
 
 

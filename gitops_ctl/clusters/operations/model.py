@@ -414,7 +414,7 @@ class Machine:
     """A parsed TalosMachine.
 
     `has_base` means that `configSecretRef` supplies a configuration. `pending` lists where that differs from the active
-    one; it is None until the machine has been observed.
+    one; it is None until the machine has been observed. So is `worker_release`, the release that observed it.
     """
 
     name: str
@@ -423,6 +423,7 @@ class Machine:
     has_base: bool = False
     renders_proxy: bool = False
     pending: tuple[PendingChange, ...] | None = None
+    worker_release: str | None = None
 
     @property
     def is_control_plane(self) -> bool:

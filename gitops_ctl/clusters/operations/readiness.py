@@ -8,9 +8,10 @@ from gitops_ctl.clusters.operations.maintenance.start import check_completed
 from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, NO_MACHINE_READ, describe_prepared
 from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.observed import ClusterProblem
-from gitops_ctl.clusters.operations.plan.operation import ClusterPlanInputs
+from gitops_ctl.clusters.operations.plan.operation import ClusterPlanInputs, describe_withheld_helm
 from gitops_ctl.clusters.operations.plan.start import check_helm_authorized, is_pending, list_open_migrations
 from gitops_ctl.core.conditions import Condition, Status
+from gitops_ctl.core.worker_release import WORKER_RELEASE_DIFFERS
 
 
 def list_cluster_conditions(inputs: ClusterPlanInputs, *, problem: ClusterProblem | None) -> list[Condition]:
@@ -59,6 +60,8 @@ def _find_open_work(inputs: ClusterPlanInputs) -> Condition | None:
         return Condition("Ready", "False", open_request.reason, open_request.message)
     if is_pending(cluster) or list_open_migrations(inputs.operations):
         return Condition("Ready", "Unknown", "Pending", f"the migration to {cluster.mode} has not begun")
+    if other_release := describe_withheld_helm(inputs):
+        return Condition("Ready", "False", WORKER_RELEASE_DIFFERS, f"spec.cni.helm is not deployed: {other_release}")
     return _build_helm_condition(cluster, inputs.authorization)
 
 

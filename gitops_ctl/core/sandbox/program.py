@@ -13,7 +13,6 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -21,6 +20,7 @@ from typing import Final
 from gitops_ctl.core.sandbox.child import MAX_STDERR_BYTES, ChildOutput
 from gitops_ctl.core.sandbox.confinement import confine_thread
 from gitops_ctl.core.sandbox.limits import ProgramLimits
+from gitops_ctl.core.threads import ThreadPool
 
 _CHUNK_BYTES: Final = 2**16
 _SAMPLE_INTERVAL_S: Final = 0.01
@@ -70,7 +70,7 @@ def run_program(  # noqa: PLR0913 - all but two are named
             argv, stdin=pipe, stdout=pipe, stderr=pipe, cwd=directory, env=environment, start_new_session=True
         )
 
-    with ThreadPoolExecutor(1, thread_name_prefix="confined") as thread:
+    with ThreadPool(1, thread_name_prefix="confined") as thread:
         process = thread.submit(start).result()
     with process:
         try:

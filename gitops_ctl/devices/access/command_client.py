@@ -6,13 +6,13 @@ a second command could come. IOS takes one such request per connection (https://
 
 import asyncio
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Final, Literal, Protocol
 
 import paramiko
 
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.access.netconf.ssh import SSH_ERRORS, SshConnection
@@ -59,7 +59,7 @@ class CommandClient:
         limits = NetconfLimits()
         connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
         # Commands avoid the default thread pool, which is small and which configuration writes need.
-        thread = ThreadPoolExecutor(max_workers=1, thread_name_prefix="command")
+        thread = ThreadPool(max_workers=1, thread_name_prefix="command")
         loop = asyncio.get_running_loop()
         data = bytearray()
         try:

@@ -7,7 +7,6 @@ call that is cancelled closes its connection.
 import asyncio
 import re
 from collections.abc import AsyncGenerator, AsyncIterator, Callable
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import partial
 from typing import Final, Protocol, TypeAlias
@@ -15,6 +14,7 @@ from typing import Final, Protocol, TypeAlias
 import paramiko
 
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.command_client import start_command
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.netconf.client import open_with_either_login
@@ -124,7 +124,7 @@ class SshShell:
 class _CommandStream:
     """The input and output of one command on a device. `thread` runs the blocking calls."""
 
-    def __init__(self, channel: paramiko.Channel, thread: ThreadPoolExecutor) -> None:
+    def __init__(self, channel: paramiko.Channel, thread: ThreadPool) -> None:
         self._channel = channel
         self._output = channel.makefile("rb")
         self._thread = thread
@@ -173,7 +173,7 @@ class _CommandStream:
 async def _open_stream(endpoint: SshEndpoint, *, command: str, stall_s: float | None) -> AsyncIterator[_CommandStream]:
     connection = SshConnection(endpoint, tcp_s=_CONNECT_S, step_s=_STEP_S, for_files=True)
     # A few slow transfers would occupy all of asyncio's own threads, which also write the claim journal.
-    thread = ThreadPoolExecutor(1, thread_name_prefix=f"shell {endpoint.name}")
+    thread = ThreadPool(1, thread_name_prefix=f"shell {endpoint.name}")
     try:
         started = thread.submit(lambda: start_command(connection.open(), command, open_s=_STEP_S))
         channel = await asyncio.wrap_future(started)

@@ -287,6 +287,7 @@ class DeviceState:
         access: the digest of its identity, address and credential references.
         former_name: its name before `device rename`, or "".
         other_release: why its worker gets no new grant; empty if that runs the manager's release.
+        is_unreported: no worker has reported for it yet, so the release of its worker is unknown.
         neighbors: what it sees by CDP or LLDP, without phones; None unless that was read whole.
         out_of_band: those of them that it sees only on a management port.
         aliases: what it may announce to them.
@@ -302,6 +303,7 @@ class DeviceState:
     access: str = ""
     former_name: str = ""
     other_release: str = ""
+    is_unreported: bool = False
     neighbors: frozenset[Announcement] | None = None
     out_of_band: frozenset[Announcement] = frozenset()
     aliases: DeviceAliases = field(default_factory=DeviceAliases)

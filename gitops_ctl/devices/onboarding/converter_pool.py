@@ -5,14 +5,13 @@ Converting takes more CPU than reading. On the event loop it would let sessions 
 
 import asyncio
 import os
-from concurrent.futures import ThreadPoolExecutor
 from queue import LifoQueue
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.sandbox.function import Sandbox
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
-from gitops_ctl.devices.access.xml_threads import separate_xml_names
 from gitops_ctl.devices.onboarding.conversion import Converted, build_conversion_handler, convert_configuration
 from gitops_ctl.devices.yang.profile import DeviceProfile
 
@@ -28,7 +27,7 @@ class ConverterPool:
     def __init__(self, devices: int) -> None:
         count = min(os.cpu_count() or 1, _MAX_PROCESSES, devices // _DEVICES_PER_PROCESS)
         self._has_processes = count > 1
-        self._threads = ThreadPoolExecutor(max(count, 1), initializer=separate_xml_names)
+        self._threads = ThreadPool(max(count, 1))
 
         # The last one used is taken first, so a process starts only when the others are busy.
         self._idle: LifoQueue[Sandbox] = LifoQueue()

@@ -1,7 +1,6 @@
 """Finds the pinned host keys of SSH servers, and fetches the keys that they present, without logging in."""
 
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
@@ -11,6 +10,7 @@ import structlog
 from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
 from gitops_ctl.core.progress import ProgressDisplay
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.credentials import SSH_PORT, SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, silence_library_logs
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
@@ -80,7 +80,7 @@ def scan_host_keys(
     """
     silence_library_logs()
     results: list[HostKey | GitopsError] = []
-    pool = ThreadPoolExecutor(parallel)
+    pool = ThreadPool(parallel)
     try:
         for result in pool.map(scan_host_key, servers):
             results.append(result)

@@ -10,6 +10,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.lab.controllers.state import USERNAME, ControllerLab
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
 from gitops_ctl.server.state import hold_lock
@@ -52,4 +53,4 @@ if __name__ == "__main__":
         os.setsid()
     _lab = ControllerLab()
     with hold_lock(_lab.lock, busy=BlockedError("the lab is already running", code=ErrorCode.LOCAL_BUSY)):
-        asyncio.run(serve(_lab))
+        run_loop(serve(_lab))

@@ -1,6 +1,5 @@
 """`gitops-ctl demo` and its subcommands."""
 
-import asyncio
 import signal
 from functools import partial
 
@@ -8,6 +7,7 @@ import click
 
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.libraries import CEL_LIBRARY
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.lab.demo.campus.environment import start_campus
 from gitops_ctl.lab.demo.campus.scenario import CampusScenario
 from gitops_ctl.lab.demo.cni.environment import start_cni
@@ -45,7 +45,7 @@ def demo(context: click.Context, *, keep: bool) -> None:
     for warning in list_assets_warnings():
         echo(warning, err=True)
     if context.invoked_subcommand is None:
-        asyncio.run(run_demo("demo", start_campus, CampusScenario, keep=keep, write_line=_write_line))
+        run_loop(run_demo("demo", start_campus, CampusScenario, keep=keep, write_line=_write_line))
     elif keep:
         raise click.UsageError(f"--keep must come after {context.invoked_subcommand}")
 
@@ -57,7 +57,7 @@ def lab(*, keep: bool) -> None:
 
     Drift is repaired, an unauthorized commit is rejected, and a removed object is pruned.
     """
-    asyncio.run(run_demo("demo lab", start_lab, LabScenario, keep=keep, write_line=_write_line))
+    run_loop(run_demo("demo lab", start_lab, LabScenario, keep=keep, write_line=_write_line))
 
 
 @demo.command()
@@ -72,7 +72,7 @@ def cni(*, keep: bool, separate: bool, helm_job: bool) -> None:
     """
     CEL_LIBRARY.require("a change of spec.cni.kubeProxy")
     start, scenario = (start_helm_demo, HelmJobScenario) if helm_job else (start_cni, MigrationScenario)
-    asyncio.run(run_demo("demo cni", partial(start, separate=separate), scenario, keep=keep, write_line=_write_line))
+    run_loop(run_demo("demo cni", partial(start, separate=separate), scenario, keep=keep, write_line=_write_line))
 
 
 @demo.command()
@@ -83,7 +83,7 @@ def topology(*, keep: bool) -> None:
     Labels, profiles and flavors follow, and a busy queue is drained and migrated. Kubernetes, Node Feature Discovery
     and Kueue are real; nodes are simulated.
     """
-    asyncio.run(run_demo("demo topology", start_topology, TopologyScenario, keep=keep, write_line=_write_line))
+    run_loop(run_demo("demo topology", start_topology, TopologyScenario, keep=keep, write_line=_write_line))
 
 
 @demo.command()
@@ -95,7 +95,7 @@ def rollout(*, keep: bool, small: bool) -> None:
     A failing switch then stops a second rollout. Kubernetes, Gitea, the manager and the device workers are real; the
     switches are simulated.
     """
-    asyncio.run(
+    run_loop(
         run_demo(
             "demo rollout", partial(start_rollout, small=small), RolloutScenario, keep=keep, write_line=_write_line
         )
@@ -110,7 +110,7 @@ def routers(*, keep: bool) -> None:
     A wrong commit is then undone on both. Kubernetes, the manager and the network worker are real; the devices are
     simulated.
     """
-    asyncio.run(run_demo("demo routers", start_routers, RoutersScenario, keep=keep, write_line=_write_line))
+    run_loop(run_demo("demo routers", start_routers, RoutersScenario, keep=keep, write_line=_write_line))
 
 
 @demo.command()
@@ -124,7 +124,7 @@ def controllers(*, keep: bool) -> None:
     from gitops_ctl.lab.demo.controllers.environment import start_controllers  # noqa: PLC0415
     from gitops_ctl.lab.demo.controllers.scenario import ControllersScenario  # noqa: PLC0415
 
-    asyncio.run(run_demo("demo controllers", start_controllers, ControllersScenario, keep=keep, write_line=_write_line))
+    run_loop(run_demo("demo controllers", start_controllers, ControllersScenario, keep=keep, write_line=_write_line))
 
 
 def _write_line(text: str) -> None:

@@ -15,6 +15,7 @@ from lxml import etree
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.core.threads import separate_xml_names
 from gitops_ctl.devices.access.lab_clients import LAB_USERNAME
 from gitops_ctl.lab.devices.state import LabDirectory
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands
@@ -86,6 +87,7 @@ def listen_for_requests(lab: LabDirectory, failures: LabFailures) -> socketserve
         timeout = _TIMEOUT_S
 
         def handle(self) -> None:
+            separate_xml_names()
             request = json.loads(self.rfile.readline())
             try:
                 reply = {"result": getattr(failures, request["action"])(**request["arguments"])}

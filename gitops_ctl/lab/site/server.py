@@ -18,7 +18,7 @@ from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.system.process import watch_shutdown_signals
-from gitops_ctl.core.tasks import cancel_tasks
+from gitops_ctl.core.tasks import cancel_tasks, run_loop
 from gitops_ctl.lab.cli.show import build_login
 from gitops_ctl.lab.demo.cni.environment import build_machines, start_worker
 from gitops_ctl.lab.demo.cni.repository import CLUSTER, list_example_machines
@@ -146,6 +146,6 @@ if __name__ == "__main__":
     os.chdir(directory.path)  # the user's directory may be deleted while the site runs
     os.environ.update(no_proxy="*", NO_PROXY="*")  # the command has made all downloads
     try:
-        asyncio.run(serve(directory, has_queues=sys.argv[1] == "queues"))
+        run_loop(serve(directory, has_queues=sys.argv[1] == "queues"))
     except GitopsError as error:
         sys.exit(" ".join(str(error).split()))  # the command shows the log's last line

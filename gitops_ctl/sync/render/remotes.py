@@ -1,6 +1,5 @@
 """Fetch pinned charts, files and Git commits once, and keep them on disk under their pins."""
 
-import asyncio
 import os
 import shutil
 import tempfile
@@ -16,6 +15,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials, FetchLimits, FetchRequest, Ref
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.sync.render.download import DEADLINE_S, Get, HttpsGet, format_url, resolve_allowed
 from gitops_ctl.sync.render.errors import PinMissing, build_fetch_error, build_render_error
@@ -76,7 +76,7 @@ class RemoteStore:
 
         def fetch(target: Path) -> None:
             request = self._build_git_request(url, Ref("branch", commit), secret, target)
-            asyncio.run(ChildTransport().fetch_commit(request, commit))
+            run_loop(ChildTransport().fetch_commit(request, commit))
 
         return self._get_or_fetch(f"git-{commit}", fetch, what=format_url(url))
 
@@ -130,7 +130,7 @@ class RemoteStore:
         """Return the present commit of a tag or branch. Without a name, that of `main` or `master`."""
         refs = [Ref("tag", name), Ref("branch", name)] if name else [Ref("branch", "main"), Ref("branch", "master")]
         for ref in refs:
-            tip = asyncio.run(ChildTransport().resolve(self._build_git_request(url, ref, secret, self.directory)))
+            tip = run_loop(ChildTransport().resolve(self._build_git_request(url, ref, secret, self.directory)))
             if tip.commit is not None:
                 return tip.commit
         raise build_fetch_error(f"{format_url(url)} has no tag or branch {name or 'main'}")

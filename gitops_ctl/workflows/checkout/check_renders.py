@@ -2,11 +2,11 @@
 
 import os
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.documents.check.files import load_crds, load_policies, open_policy_sandbox, to_crd_document
 from gitops_ctl.documents.check.repository import CheckRequest, RenderReport
 from gitops_ctl.documents.check.sync_paths import find_sync_paths
@@ -38,7 +38,7 @@ def check_renders(
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
     declared = list(list_declared_syncs(documents))
     syncs = [item for item in declared if item.sync.spec.render is not None]
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPool(os.cpu_count()) as pool:
         outputs = list(pool.map(renderer.render_declared, syncs))
     if request.prepare is not None:
         request.prepare()

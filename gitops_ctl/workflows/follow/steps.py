@@ -67,6 +67,7 @@ class FollowStep:
         is_reached: False for a device whose Sync has not applied the commit yet.
         awaits_window: it waits for a maintenance window that opens only after the timeout.
         other_steps: what the user can do instead of `next_step`.
+        named_steps: those of all these whose command the message has too.
         is_object: the commit changes this object, and its job has assessed it.
         has_changed_input: the commit changes a document that the object reads.
         has_unproven_input: nothing proves that a good status is about the new input: a Sync renders what the object
@@ -85,6 +86,7 @@ class FollowStep:
     is_reached: bool = True
     awaits_window: bool = False
     other_steps: tuple[str, ...] = ()
+    named_steps: tuple[str, ...] = ()
     is_object: bool = False
     has_changed_input: bool = False
     has_unproven_input: bool = False
@@ -239,8 +241,9 @@ def has_applied(syncs: Sequence[Sync], steps: Sequence[FollowStep], commit: Foll
 def build_step(kind: str, namespace: str, name: str, progress: Progress) -> FollowStep:
     """Turn a job's answer into a step. A command that needs a file is a consent, which the message or `status` has."""
     first, *others = [step.describe() for step in progress.steps if not step.needs_file] or [""]
-    stage = progress.stage
-    return FollowStep(kind, namespace, name, stage, progress.reason, progress.message, first, other_steps=tuple(others))
+    named = tuple(step.describe() for step in progress.steps if step.is_named_in(progress.message))
+    step = FollowStep(kind, namespace, name, progress.stage, progress.reason, progress.message, first)
+    return replace(step, other_steps=tuple(others), named_steps=named)
 
 
 def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:

@@ -2,11 +2,11 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from typing import Final, TypeVar
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
@@ -57,7 +57,7 @@ async def try_logins(
 async def _find_unreachable(endpoints: Sequence[SshEndpoint]) -> dict[str, Unavailable]:
     """Connect to the devices in parallel without logging in, and return the errors of those that do not answer."""
     loop = asyncio.get_running_loop()
-    pool = ThreadPoolExecutor(_PARALLEL)
+    pool = ThreadPool(_PARALLEL)
     try:
         found = await asyncio.gather(*(loop.run_in_executor(pool, scan_host_key, item) for item in endpoints))
     finally:

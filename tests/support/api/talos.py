@@ -145,6 +145,7 @@ def _full_machine() -> dict[str, Any]:
     machine = a_machine(endpoint="192.0.2.10", nodeName="cp-1", configSecretRef={"name": "cp-1"})
     observed = {
         "at": MOMENT,
+        "release": "0.7.0",
         "version": "v1.14.0",
         "type": "controlplane",
         "hash": DIGEST,

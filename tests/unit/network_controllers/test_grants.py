@@ -22,6 +22,7 @@ from tests.support.trust.scenario import NOW, person, ssh_line, usual_team
 from tests.support.trust.sites import NAMESPACE, ROLES, RULES, SOURCE, Sites, an_object
 
 MODEL = {"format": "netascode-catalyst-center", "resolved": True}
+THIS_RELEASE = {"workerRelease": __version__}
 WRITES, PENDING, DENIED = "", "GrantPending", "NotDeclared"
 
 
@@ -63,8 +64,9 @@ def ask_worker(sites, name="sites"):
     return missing.reason if missing else WRITES
 
 
-async def decide(sites, name="sites"):
+async def decide(sites, name="sites", worker=THIS_RELEASE):
     controller = sites.get("NetworkController", "campus")
+    controller["status"] = controller.get("status", {}) | worker
     configs = [trim_config(obj) for obj in sites.list_objects("NetworkControllerConfig")]
     grants = await ConfigGranter(sites, sites.build_reader()).decide(controller, configs)
     controller["status"] = {"grants": grants.to_dict()} if grants else {}
@@ -164,9 +166,7 @@ async def test_a_pause_or_a_suspended_sync_withholds_the_grant(sites, reason):
 @pytest.mark.parametrize("reported", [{}, {"workerRelease": "99.0.0"}])
 async def test_a_worker_of_another_release_keeps_its_grant_and_gets_no_new_one(sites, reported):
     async def decide_for(worker):
-        controller = sites.get("NetworkController", "campus")
-        controller["status"] = {"grants": controller["status"]["grants"], "lastAttemptTime": to_rfc3339(NOW), **worker}
-        return await decide(sites)
+        return await decide(sites, worker={"lastAttemptTime": to_rfc3339(NOW), **worker})
 
     assert await decide(sites) == WRITES
     assert await decide_for(reported) == WRITES
@@ -177,3 +177,9 @@ async def test_a_worker_of_another_release_keeps_its_grant_and_gets_no_new_one(s
     assert await decide_for(reported) == PENDING
     assert __version__ in sites.get("NetworkController", "campus")["status"]["grants"]["configs"][0]["message"]
     assert await decide_for({"workerRelease": __version__}) == WRITES
+
+
+async def test_the_first_grant_waits_until_the_worker_has_said_its_release(sites):
+    assert await decide(sites, worker={}) == PENDING
+    assert await decide(sites, worker={"lastAttemptTime": to_rfc3339(NOW)}) == PENDING
+    assert await decide(sites) == WRITES

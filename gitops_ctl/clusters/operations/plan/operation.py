@@ -207,8 +207,9 @@ def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
         return replace(cluster.record, inherited=inherited)
 
     is_known = bool(authorization.revision or authorization.unavailable_reason)
-    if is_known and authorization.helm != cluster.record.authorized_helm:
-        return replace(cluster.record, authorized_helm=authorization.helm)
+    helm = "" if describe_withheld_helm(inputs) else authorization.helm
+    if is_known and helm != cluster.record.authorized_helm:
+        return replace(cluster.record, authorized_helm=helm)
 
     marked = record_inherited_values(record_inherited_removal(cluster.record, authorization))
     if marked is not cluster.record:
@@ -219,6 +220,17 @@ def _update_record(inputs: ClusterPlanInputs) -> ClusterRecord | None:
 
     maintenance = update_patched_machines(cluster, inputs.machines)
     return None if maintenance == cluster.record.maintenance else replace(cluster.record, maintenance=maintenance)
+
+
+def describe_withheld_helm(inputs: ClusterPlanInputs) -> str:
+    """Say that a new `spec.cni.helm` waits for a worker of the manager's release; "" if none does."""
+    if inputs.authorization.helm in ("", inputs.cluster.record.authorized_helm):
+        return ""
+
+    # A machine that is down keeps the observation of an earlier worker, so one of this release is enough.
+    releases = (machine.worker_release for machine in inputs.machines)
+    causes = [describe_other_release(release) for release in releases if release is not None]
+    return causes[0] if causes and all(causes) else ""
 
 
 def _plan_drift_report(inputs: ClusterPlanInputs) -> ClusterDecision:

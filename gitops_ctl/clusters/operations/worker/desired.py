@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final, Literal
 
+from gitops_ctl import __version__
 from gitops_ctl.api.talos.cluster import DEFAULT_PROXY_IMAGE
 from gitops_ctl.api.talos.fields import PendingConfigPath
 from gitops_ctl.api.talos.machine import MachineObservation
@@ -129,6 +130,7 @@ def build_machine_observation(snapshot: MachineSnapshot, *, at: str) -> MachineO
             pending = diff_paths(configuration.active, configuration.base, version=snapshot.identity.version)
     return MachineObservation(
         at=at,
+        release=__version__,
         version=truncate(snapshot.identity.version, limit=MAX_VERSION_LENGTH),
         type=snapshot.identity.machine_type,
         hash=configuration.hash_active,

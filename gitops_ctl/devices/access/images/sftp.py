@@ -9,7 +9,6 @@ import os
 import socket
 import stat
 from collections.abc import AsyncIterator, Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager, suppress
 from functools import partial
 from typing import Final, TypeVar
@@ -17,6 +16,7 @@ from typing import Final, TypeVar
 import paramiko
 
 from gitops_ctl.core.host_key import list_key_algorithms
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.core.url_policy import ImageEndpoint
 from gitops_ctl.devices.access.credentials import SshEndpoint, is_login_rejected, load_private_key
 from gitops_ctl.devices.access.images.download import (
@@ -85,7 +85,7 @@ class _Connection:
     def __init__(self, endpoint: ImageEndpoint, login: SshEndpoint) -> None:
         self._endpoint = endpoint
         self._login = login
-        self._thread = ThreadPoolExecutor(1, thread_name_prefix="sftp")
+        self._thread = ThreadPool(1, thread_name_prefix="sftp")
         self.file_version = ""
         self._is_closed = False
         self._socket: socket.socket | None = None

@@ -24,13 +24,13 @@ from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
+from gitops_ctl.core.threads import separate_xml_names
 from gitops_ctl.devices.access.credentials import Login, LoginChoice, LoginRejected, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.exchanges import NetconfExchange, get_listeners, report_session_end
 from gitops_ctl.devices.access.netconf.reply import BASE, NetconfRefused, NetconfReply, RpcError, UnusableResponse
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, PinnedSession, silence_library_logs
 from gitops_ctl.devices.access.netconf.unreadable import require_readable
 from gitops_ctl.devices.access.suppression import log_device_event
-from gitops_ctl.devices.access.xml_threads import separate_xml_names
 
 __all__ = [
     "Login",

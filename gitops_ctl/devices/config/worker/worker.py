@@ -7,7 +7,6 @@ so memory does not grow with the size of the fleet's configuration.
 
 import asyncio
 from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from operator import attrgetter
 from sys import intern
@@ -22,7 +21,7 @@ from gitops_ctl.api.view import get_json
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import cancel_tasks
-from gitops_ctl.devices.access.xml_threads import separate_xml_names
+from gitops_ctl.core.threads import ThreadPool
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.objects import fetch_config, view_config
@@ -116,7 +115,7 @@ class ConfigWorker:
         if self._recorder is not None:
             tasks.append(asyncio.create_task(self._recorder.run(), name="configuration history"))
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
-        planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner", initializer=separate_xml_names)
+        planning = ThreadPool(max_workers=1, thread_name_prefix="planner")
         reconciler = ConfigReconciler(
             self._deps, self._reader, self.queue.closed, planning, self._recorder, self._delays
         )

@@ -1,6 +1,5 @@
 """Reads devices from the REST API of NetBox."""
 
-import asyncio
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
@@ -14,6 +13,7 @@ import requests
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.devices.onboarding.lists.model import (
     DeviceList,
     build_device,
@@ -49,7 +49,7 @@ class _NetBoxSession(requests.Session):
             wait_s = float(asked) if asked.isdecimal() else compute_backoff_s(attempt, first_s=2, cap_s=_TIMEOUT_S)
             if wait_s > _TIMEOUT_S or attempt == _MAX_TRIES:
                 break
-            asyncio.run(self._clock.sleep(wait_s))
+            run_loop(self._clock.sleep(wait_s))
         hint = f"try again in {max(wait_s, _TIMEOUT_S):.0f} s, or add a filter"
         raise build_refusal("NetBox limits the rate of requests (HTTP 429)", self._base, hint)
 

@@ -23,9 +23,9 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from paramiko.common import AUTH_FAILED, AUTH_SUCCESSFUL, OPEN_FAILED_UNKNOWN_CHANNEL_TYPE, OPEN_SUCCEEDED
 from paramiko.server import InteractiveQuery
 
+from gitops_ctl.core.threads import separate_xml_names
 from gitops_ctl.devices.access.netconf.client import SshEndpoint, UnusableResponse, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.session import silence_library_logs
-from gitops_ctl.devices.access.xml_threads import separate_xml_names
 from gitops_ctl.lab.simulators.iosxe.command_line import answer_command
 from gitops_ctl.lab.simulators.iosxe.scp import DISABLED, serve_scp
 from gitops_ctl.lab.simulators.iosxe.session import SwitchSession

@@ -13,6 +13,7 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
+from gitops_ctl import __version__
 from gitops_ctl.api.names import (
     ANNOTATION_CONFIRM_SWITCH,
     ANNOTATION_OWNER_ID,
@@ -411,7 +412,7 @@ class Worker(Process[TalosClusterSimulation]):
     def _report_machines(self) -> None:
         """Note the first read of each machine that answers, as the real worker does. A cluster is not Ready without."""
         harness = self._harness
-        report = {"status": {"observed": {"at": to_rfc3339(harness.clock.wall())}}}
+        report = {"status": {"observed": {"at": to_rfc3339(harness.clock.wall()), "release": __version__}}}
         for name, obj in harness.get("talosmachines").items():
             if harness.live.machines[name].reachable and "observed" not in obj.get("status", {}):
                 harness.ask("PATCH", f"{API}/talosmachines/{name}/status", report, media="application/merge-patch+json")

@@ -264,6 +264,20 @@ def test_a_held_device_ends_it_with_the_reason(resolved, cluster, reason):
     assert follow(resolved) == (1, "Stopped", ["Accepted", "Applied", "Applied", reason])
 
 
+@pytest.mark.parametrize("is_in_message", [True, False])
+@pytest.mark.parametrize(
+    ("reason", "words"), [("WritesPaused", "resume sw2"), ("ConsentRequired", "consent waiting --only outage")]
+)
+def test_the_command_that_ends_a_hold_is_printed_once(resolved, cluster, reason, words, is_in_message):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "Applied")
+    outage = {"outageCommits": [cluster.new]} if reason == "ConsentRequired" else {}
+    cluster.set_device("sw2", reason=reason, message=f"run `gitops-ctl {words}`" if is_in_message else "", **outage)
+
+    assert resolved.run("follow").out.count(words) == 1
+    assert words in resolved.run("follow", "-o", "json").json["devices"][-1]["nextStep"]
+
+
 def test_a_new_secret_is_followed_on_a_device_that_the_commit_does_not_change(resolved, cluster):
     cluster.accept(cluster.new)
     for name in ("sw1", "sw2", "sw3"):

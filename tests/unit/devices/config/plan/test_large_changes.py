@@ -40,6 +40,13 @@ def test_slots_precede_plans_within_the_canary_and_the_budget_and_planned_device
     assert set(reasons) == {"Completed", "Admitted", "PlanPending"}
 
 
+def test_no_slot_precedes_the_plan_while_the_release_of_the_worker_is_unknown():
+    fleet = build_fleet()
+    for name in NAMES[: LARGE_CHANGE + 1]:
+        fleet.set_device(name, is_unreported=True)
+    assert set(fleet.reconcile()) == {"PlanPending"}
+
+
 def test_a_slot_without_a_plan_is_offered_once_and_not_for_long():
     fleet = build_fleet()
     assert fleet.reconcile()[0] == fleet.reconcile()[0] == "Canary"

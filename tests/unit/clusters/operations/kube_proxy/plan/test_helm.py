@@ -5,10 +5,12 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl import __version__
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import check_cilium
 from gitops_ctl.clusters.operations.model import Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, HelmJob, ObservedCilium
+from gitops_ctl.clusters.operations.readiness import list_cluster_conditions
 from tests.support.clusters.operations.helm import build_helm
 from tests.support.clusters.operations.plan_harness import BEGIN, PlanHarness, make_harness
 
@@ -73,6 +75,27 @@ def test_a_revision_that_is_withdrawn_takes_the_authorization_with_it() -> None:
     harness.authority = replace(harness.authority, revision="", helm="", unavailable_reason="revoked")
     harness.rest()
     assert "authorizedHelmHash" not in harness.cluster["status"]["cni"]
+
+
+@pytest.mark.parametrize("reported", [{}, {"release": "99.0.0"}])
+def test_a_worker_of_another_release_keeps_its_values_and_gets_no_new_ones(reported: Any) -> None:
+    harness = opt_in(make_harness())
+    harness.run()
+    for machine in harness.machines.values():
+        machine["status"] = {"observed": {"at": "2026-11-30T08:00:00Z", **reported}}
+    harness.rest()
+    assert harness.cluster["status"]["cni"]["authorizedHelmHash"] == harness.authority.helm
+
+    opt_in(harness, version="1.19.2").rest()
+    assert "authorizedHelmHash" not in harness.cluster["status"]["cni"]
+    inputs = harness.inputs()
+    record = replace(inputs.cluster.record, lock=None, mode=inputs.cluster.mode)
+    idle = replace(inputs, cluster=replace(inputs.cluster, record=record), operations=())
+    assert list_cluster_conditions(idle, problem=None)[0].reason == "WorkerReleaseDiffers"
+
+    next(iter(harness.machines.values()))["status"]["observed"]["release"] = __version__
+    harness.rest()
+    assert harness.cluster["status"]["cni"]["authorizedHelmHash"] == harness.authority.helm
 
 
 @pytest.mark.parametrize(("state", "blocks"), [("Running", True), ("Failed", False), ("Succeeded", False)])

@@ -1,13 +1,17 @@
 """The race itself is rare, so these tests check its cause: a thread that sees the main thread's table of names."""
 
+import asyncio
+import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
 from lxml import etree
 
+from gitops_ctl.cli.connection import run_async
+from gitops_ctl.core.threads import ThreadPool, separate_xml_names
 from gitops_ctl.devices.access.netconf import session as session_module
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.xml_threads import separate_xml_names
 from gitops_ctl.devices.onboarding import converter_pool
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -31,6 +35,33 @@ def test_a_thread_sees_the_names_of_the_main_thread_unless_it_has_its_own():
             has_grown.append(thread.submit(count_visible_names).result() > before)
 
     assert has_grown == [True, False]
+
+
+def test_a_job_of_a_command_does_not_see_the_names_of_the_main_thread():
+    async def count_new_names():
+        has_parsed = threading.Event()
+        loop = asyncio.get_running_loop()
+
+        def count():
+            before = count_visible_names()
+            loop.call_soon_threadsafe(lambda: (parse_a_new_name(), has_parsed.set()))
+            assert has_parsed.wait(60)
+            return count_visible_names() - before
+
+        return await asyncio.to_thread(count)
+
+    assert run_async(count_new_names()) == 0
+
+
+def test_nor_does_one_in_a_thread_that_is_older_than_the_import_of_lxml(monkeypatch):
+    with ThreadPool(1) as thread:
+        with monkeypatch.context() as patch:
+            patch.delitem(sys.modules, "lxml.etree")
+            assert thread.submit(lambda: "lxml.etree" in sys.modules).result() is False
+
+        before = thread.submit(count_visible_names).result()
+        parse_a_new_name()
+        assert thread.submit(count_visible_names).result() == before
 
 
 async def test_a_reply_is_parsed_without_the_names_of_the_main_thread(monkeypatch):
