@@ -142,6 +142,11 @@ spec:
                     maxLength: 35
                     pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                  release:
+                    description: Release of gitops-ctl that the worker runs. No new `spec.cni.helm` is authorized unless that
+                      is the manager's.
+                    maxLength: 128
+                    type: string
                   version:
                     description: Talos version.
                     maxLength: 128
