@@ -164,6 +164,14 @@ class CommandLister(Protocol):
 
 
 @runtime_checkable
+class ReadSplitter(Protocol):
+    """A `ConfigDriver` that can apply a filter itself. Without it, a recovery leaves the save to the next comparison."""
+
+    def drop_selected(self, whole: Payload, subtree: Payload) -> Payload:
+        """Return the part of the read `whole` that the filter `subtree` does not select."""
+
+
+@runtime_checkable
 class ReadMatcher(Protocol):
     """Optional for a driver: a comparison of a filtered read with a whole one. Without it, a write reads twice more."""
 

@@ -32,10 +32,8 @@ def list_changed_by_hand(repository: HistoryRepository, device: NamespacedName) 
         if entry.is_outside_change:
             by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry)))
         elif entry.origin.trigger and (entry.origin.users or entry.follows_loss):
-            # Git declares what the worker has set, but nothing tells what it has removed. So a removal counts, rather
-            # than be saved, if the device has named a person for this entry.
-            edits = [edit for edit in _read_edits(repository, entry) if entry.origin.users or not edit.is_removal]
-            by_hand.append(EntryEdits(entry.id, entry.origin.users, edits, is_mixed=True))
+            # The worker's own changes are among these. Git declares what it has set, and status what it has removed.
+            by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry), is_mixed=True))
     if not by_hand:
         return HandHistory()
 

@@ -13,8 +13,9 @@ from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock,
 from gitops_ctl.devices.config.worker.value_names import describe_unverified, is_accepted, list_names
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.yang.plan.differences import list_removed_paths
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
-from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
 from gitops_ctl.devices.yang.plan.reverse import list_overwritten, plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.plan.temporary import claim_temporary
@@ -123,6 +124,10 @@ class PlanSteps(_StagedEdit):
     def pending_ownership(self) -> Ownership:
         """The record of the nodes that the configuration owns, to be stored before the first edit is sent."""
         return self.claim_temporary(self._review.pending_ownership)
+
+    def list_removed(self) -> list[NodePath]:
+        """Return the nodes that the write removes from the device."""
+        return list(list_removed_paths(self._plan.edit))
 
     def claim_temporary(self, pending: Ownership) -> Ownership:
         """Return a pending record with the entries that the write adds only for a while."""

@@ -24,7 +24,7 @@ class FollowedDevice:
         changes: the number of changes that the worker did not make.
         changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
-        has_missed_write: no read has followed an earlier write either.
+        has_missed_write: no read has followed an earlier write either, or this one was interrupted.
         has_lost_session, login_failure: the subscription has ended; and why the login after that failed.
         failures, losses: reads that failed, and subscriptions that ended early, in a row.
         has_retried: a read was repeated to subscribe, and there has been no subscription since.

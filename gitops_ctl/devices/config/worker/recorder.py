@@ -165,9 +165,13 @@ class HistoryRecorder:
                 followed.problem = None
                 self.retry(name)
 
-    def note_write(self, name: str, write: WriteRecord) -> None:
-        """Credit the next configuration that is read from the device to this write."""
+    def note_write(self, name: str, write: WriteRecord, *, is_interrupted: bool) -> None:
+        """Credit the next configuration that is read from the device to this write.
+
+        If it was interrupted, the entry is marked: others may have changed the device meanwhile, unheard.
+        """
         if (followed := self._devices.get(name)) is not None:
+            followed.has_missed_write |= is_interrupted
             followed.has_missed_write |= followed.write is not None and followed.write.spec_hash != write.spec_hash
             followed.write = write
 

@@ -38,8 +38,11 @@ from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import TransactionOutcome, TransactionResult
 from gitops_ctl.devices.drivers.base import ConfigSession, StartupSession
 from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.yang.plan.ownership import NodePath
 
 _UNKNOWN_CHANGE: Final = "a change that no history names"
+_NO_DIGEST: Final = "unknown"
+"""As `ownDigest`: no configuration is known to be the worker's own."""
 
 _Flag: TypeAlias = DeviceReading[SavedConfiguration]
 _ReadFlag: TypeAlias = Callable[[], Awaitable[_Flag]]
@@ -77,22 +80,32 @@ class SaveGuard:
         notes = limit_notes([f"nothing is saved to startup: {text}", *(plan.notes or ())])
         return plan.model_copy(update={"notes": notes, "saves_startup": None})
 
-    async def may_save(self, session: ConfigSession, read_all: _ReadAll) -> bool:
+    async def may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
         """Decide under the device's lock, before the edit. Raises PlanOutdated if the write has to wait instead."""
+
+        async def read_all() -> Payload | None:
+            return whole
+
         changes = await self._update(partial(_read_flag, session), read_all, is_write=True, is_locked=True)
         if changes and self._changes_login():
             raise PlanOutdated
         return not changes
 
+    def note_removals(self, paths: Sequence[NodePath]) -> None:
+        """Remember what a write is about to remove. If it is interrupted, the history cannot tell who did that."""
+        if self.recorder is not None:
+            known = self.store.status.by_hand or ChangesByHand()
+            declared = dict.fromkeys((*known.declared_removals, *map(_identify_removal, paths)))
+            self._keep(known.model_copy(update={"declared_removals": tuple(declared)[:MAX_DECLARED_REMOVALS]}))
+
     async def note_outcome(self, outcome: TransactionOutcome) -> None:
         """Without a history, remember what a write has left unsaved on the device."""
-        known = self.store.status.by_hand
-        if known is None or not known.own_digest:
-            return
-
+        known = self.store.status.by_hand or ChangesByHand()
         if outcome.saved:
             self._keep(known.model_copy(update={"own_digest": None}))
-        elif outcome.result is TransactionResult.APPLIED and not known.unsaved:
+        elif outcome.is_save_skipped and not known.unsaved:  # a recovery has found more than the write
+            self._keep(known.model_copy(update={"own_digest": known.own_digest or _NO_DIGEST}))
+        elif outcome.result is TransactionResult.APPLIED and known.own_digest and not known.unsaved:
             with self.store.suppress(ConfigBlocked, action="read the unsaved configuration"):
                 self._keep(known.model_copy(update={"own_digest": await self._digest(self._read_all)}))
 
@@ -179,9 +192,9 @@ class SaveGuard:
             undeclared = [edit for edit in edits if edit.path in paths]
 
         # Git adopts a removal by no longer declaring the node, so it has to be remembered that Git did.
-        declared = {_identify(edit) for edit in set(edits) - set(undeclared) if edit.is_removal}
+        declared = {_identify_removal(edit.path) for edit in set(edits) - set(undeclared) if edit.is_removal}
         declared.update(known.declared_removals)
-        standing = select_uppermost([edit for edit in undeclared if _identify(edit) not in declared])
+        standing = select_uppermost([edit for edit in undeclared if not _is_declared_removal(edit, declared)])
         return ChangesByHand(
             saved_entry=known.saved_entry,
             unsaved=tuple(clean_text(edit.describe()) for edit in standing[:MAX_UNSAVED_CHANGES]),
@@ -202,5 +215,10 @@ async def _read_flag(session: ConfigSession) -> _Flag:
     return DeviceReading(SavedConfiguration(saved=False), ("the driver cannot tell",))
 
 
-def _identify(edit: HandEdit) -> str:
-    return digest(repr((edit.path, edit.is_removal)))[-12:]
+def _is_declared_removal(edit: HandEdit, declared: set[str]) -> bool:
+    paths = (edit.path[: depth + 1] for depth in range(len(edit.path)))
+    return edit.is_removal and not declared.isdisjoint(map(_identify_removal, paths))
+
+
+def _identify_removal(path: NodePath) -> str:
+    return digest(repr(path))[-12:]

@@ -59,13 +59,14 @@ class WriteHistory:
             return
 
         earlier = store.status.history
+        is_recovery = bool(store.status.attempt)
         try:
             yield
         finally:
             results = [item for item in store.status.history if item not in earlier]
             is_applied = any(item.result == "Applied" or item.reason == ConfigReason.UNDONE for item in results)
             if is_applied or store.status.attempt:
-                self._recorder.note_write(self._name, record)
+                self._recorder.note_write(self._name, record, is_interrupted=is_recovery or bool(store.status.attempt))
 
         if not store.status.attempt:
             await self._recorder.record(self._device, self._after)

@@ -19,7 +19,6 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
-from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.change_steps import UndoSteps
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.decision import (
@@ -57,7 +56,6 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionOptions,
     TransactionOutcome,
     TransactionResult,
-    TransactionStep,
     decode_attempt,
     encode_attempt,
 )
@@ -67,7 +65,7 @@ from gitops_ctl.devices.config.worker.transcript_keeper import TranscriptKeeper
 from gitops_ctl.devices.config.worker.undo import UndoRecord, is_undo_due
 from gitops_ctl.devices.config.worker.value_names import locate_refusal
 from gitops_ctl.devices.config.worker.write_lease import WriteLease
-from gitops_ctl.devices.drivers.base import ConfigDriver
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import (
     fetch_write_step,
@@ -197,6 +195,12 @@ class DeviceWriter:
             self._locked.change, check=guard.enforced, check_read_s=guard.read_s, may_cut_access=may_cut_access
         )
 
+    async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
+        may_save = await self._saves.may_save(session, whole)
+        if self._locked is not None:
+            self._saves.note_removals(self._locked.steps.list_removed())
+        return may_save
+
     async def _settle_applied(
         self, planner: ConfigPlanner, outcome: TransactionOutcome, earlier: IOSXEConfigStatus
     ) -> str | None:
@@ -315,7 +319,7 @@ class DeviceWriter:
             # No timer is running any more. Leave the Lease alone for as long as the device is unreachable.
             await self._require_device_back()
         await self._lease.hold()
-        attempt = await self._review_save(await self._fetch_last_step())
+        attempt = await self._fetch_last_step()
 
         context = self._build_context()
         async with self._watch_transaction():
@@ -325,15 +329,6 @@ class DeviceWriter:
             request_samples_of_all_links(self._device)
 
         return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
-
-    async def _review_save(self, attempt: Attempt) -> Attempt:
-        """Return the step of an interrupted write without its save, if someone has begun a trial since."""
-        # While the device may still roll the write back, the history would take that for a change by hand.
-        if attempt.step is TransactionStep.SAVING or attempt.deadline < self._worker.clock.wall():
-            await self._saves.refresh_history()
-        with self._store.suppress(ConfigBlocked, action="find the unsaved changes"):
-            await self._saves.find_obstacles()
-        return msgspec.structs.replace(attempt, skips_save=True) if describe_unsaved(self._store.status) else attempt
 
     async def _require_device_back(self) -> None:
         """Raise ConfigBlocked if the device does not answer. The record then no longer says that it is locked.
@@ -388,7 +383,7 @@ class DeviceWriter:
             list_secrets=lambda: self._secrets,
             on_note=self._transcripts.transcript.add_note,
             read_group=read_group,
-            may_save=self._saves.may_save,
+            may_save=self._may_save,
         )
 
     @asynccontextmanager

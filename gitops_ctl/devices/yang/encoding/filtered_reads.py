@@ -1,4 +1,6 @@
-"""Tells from a read of the whole configuration whether an earlier, filtered read is still current."""
+"""Relates a read of the whole configuration to a filtered one: whether that is still current, and what it leaves out."""
+
+from copy import deepcopy
 
 from lxml import etree
 
@@ -28,6 +30,18 @@ def matches_filtered_read(
         if not is_same:
             return False
     return True
+
+
+def drop_selected(whole: etree._Element, subtree: etree._Element) -> etree._Element:
+    """Return a copy of `whole` without what the filter `subtree` selects, and without the containers left empty."""
+    rest = etree.Element(whole.tag)
+    for child in whole if len(subtree) else ():
+        selector = subtree.find(child.tag)
+        if selector is None:
+            rest.append(deepcopy(child))
+        elif len(below := drop_selected(child, selector)):
+            rest.append(below)
+    return rest
 
 
 def _has_same_bytes(one: etree._Element, other: etree._Element) -> bool:

@@ -74,6 +74,8 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     """Keyed digest of the filtered running configuration before the edit."""
     after_digest: str = ""
     """The same of the edited candidate, and later of running with the edit."""
+    rest_digest: str = ""
+    """Keyed digest of what the filter leaves out of running, before the edit. With `after_digest` it covers all of it."""
     cause: TransactionReason | None = None
     """Why the change is being rolled back, or which CLI failure preceded the save."""
     detail: str = ""
@@ -87,7 +89,7 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     needs_sync: bool = False
     """Only a read after a device sync tells whether the device has the change, or has taken it back."""
     skips_save: bool = False
-    """The device has unsaved changes of someone else, so it is not saved, whatever the options say."""
+    """The device has unsaved changes of someone else, or may have, so it is not saved, whatever the options say."""
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
@@ -99,6 +101,7 @@ class AttemptChanges(TypedDict, total=False):
     deadline: datetime
     session_id: int
     after_digest: str
+    rest_digest: str
     cause: TransactionReason | None
     detail: str
     cli_sent: tuple[str, ...]

@@ -3,6 +3,7 @@
 An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel, a discard and a save may be.
 """
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
@@ -113,6 +114,7 @@ async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> 
                     running = await state.read(session)
                     if not await state.is_new(running):
                         return _report_unverifiable(state)  # the next plan sends what the device has ignored
+                await _skip_save_if_changed(state, session)
                 return await save_and_report(state, session, running)
         except GitopsError as error:
             if not await retries.wait(error):
@@ -133,7 +135,24 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
         if state.attempt.cause is None:
             state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost before it was saved")
         return report_restored(state)
+    await _skip_save_if_changed(state, session)
     return await save_and_report(state, session, running)
+
+
+async def _skip_save_if_changed(state: TransactionState, session: ConfigSession) -> None:
+    """Leave the save out, unless all of running is exactly as the write has left it.
+
+    The device was not locked during the interruption, so someone may have begun a trial. The next comparison tells that
+    from a form of the device's own, and makes up for the save.
+    """
+    attempt = state.attempt
+    if state.context.may_save is None or not state.options.write_startup or attempt.skips_save:
+        return
+
+    rest_digest = await state.digest_rest(await state.read_all(session))
+    running = await state.read(session)
+    is_untouched = bool(rest_digest) and (running.digest, rest_digest) == (attempt.after_digest, attempt.rest_digest)
+    state.update(skips_save=not is_untouched)
 
 
 async def _settle(state: TransactionState, session: ConfigSession) -> TransactionOutcome | DatastoreSnapshot:
@@ -165,7 +184,7 @@ async def _settle(state: TransactionState, session: ConfigSession) -> Transactio
     elif state.attempt.mode.has_rollback_timer:
         settled = await _settle_commit(state, session, running, is_locked_by_other=bool(holder))
     else:
-        settled = await _settle_without_timer(state, running)
+        settled = await _settle_without_timer(state, session, running)
 
     if has_candidate and not holder and isinstance(settled, TransactionOutcome) and settled.attempt is None:
         await discard_own_changes(state, session, await state.read(session))
@@ -248,6 +267,7 @@ async def _confirm_if_safe(
             problem = await await_members(state)
 
     if may_confirm and not problem:
+        await _skip_save_if_changed(state, session)  # before `after_digest` takes in what others have changed
         digest = running.digest if state.is_comparable else ""
         deadline = state.compute_deadline()
         return await confirm_commit(state, session, after_digest=digest, deadline=deadline, session_id=session.id)
@@ -312,7 +332,7 @@ async def _await_confirmation(
 
 
 async def _settle_without_timer(
-    state: TransactionState, running: DatastoreSnapshot
+    state: TransactionState, session: ConfigSession, running: DatastoreSnapshot
 ) -> TransactionOutcome | DatastoreSnapshot:
     """End an interrupted transaction on a device without a rollback timer, by what `running` has. Nothing is sent.
 
@@ -328,9 +348,11 @@ async def _settle_without_timer(
             return running
         if not is_undone:
             message = "the check of the network was interrupted; the device has the change, and has not saved it"
-            return state.build_outcome(
+            outcome = state.build_outcome(
                 TransactionResult.APPLIED, TransactionReason.NETWORK_UNCHECKED, message, running=running.payload
             )
+            await _skip_save_if_changed(state, session)
+            return replace(outcome, is_save_skipped=state.attempt.skips_save)
 
     if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
         # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.

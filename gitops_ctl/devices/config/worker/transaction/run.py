@@ -345,12 +345,12 @@ class _Transaction:
 
     async def _decide_save(self, before: _LockedRead) -> None:
         state = self._state
+        if state.context.may_save is None:
+            return
 
-        async def read_all() -> Payload | None:
-            return await state.read_all(self._session) if before.whole is None else before.whole
-
-        if state.context.may_save is not None:
-            state.update(skips_save=not await state.context.may_save(self._session, read_all))
+        whole = await state.read_all(self._session) if before.whole is None else before.whole
+        may_save = await state.context.may_save(self._session, whole)
+        state.update(skips_save=not may_save, rest_digest=await state.digest_rest(whole))
 
     async def _prepare_for_edit(self, change: PreparedChange, before: _LockedRead) -> EditSender:
         """Return the sender of the edit, once the mode is allowed, the candidate is clean and the group is ready."""

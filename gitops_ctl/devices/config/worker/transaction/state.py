@@ -35,7 +35,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
-from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession, ReadSplitter
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
@@ -80,8 +80,8 @@ class TransactionContext:
     """An earlier read with `filter`. It is not repeated if the whole read under the lock shows that it is current."""
     history: ReadObserver | None = None
     """With `planned_from`: gets that whole read before anything is written."""
-    may_save: Callable[[ConfigSession, Callable[[], Awaitable[Payload | None]]], Awaitable[bool]] | None = None
-    """Is asked under the lock, before the edit, and may read all of running. A GitopsError counts as the session's."""
+    may_save: Callable[[ConfigSession, Payload | None], Awaitable[bool]] | None = None
+    """Is asked under the lock, before the edit, with all of running. A GitopsError counts as the session's."""
 
 
 class CallbackError(Exception):
@@ -283,6 +283,14 @@ class TransactionState:
             compute_digest = partial(self.driver.compute_digest, payload, self.context.digest_key)
             self._digests[reply] = await run_by_size(compute_digest, len(encoded))
         return DatastoreSnapshot(payload, self._digests[reply], len(encoded))
+
+    async def digest_rest(self, whole: Payload | None) -> str:
+        """Return the digest of what the filter leaves out of a whole read; "" if the driver cannot tell."""
+        driver = self.driver
+        if whole is None or not isinstance(driver, ReadSplitter):
+            return ""
+        rest = await asyncio.to_thread(driver.drop_selected, whole, self.context.filter)
+        return await asyncio.to_thread(self.driver.compute_digest, rest, self.context.digest_key)
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
         """Read all configuration in the driver's models, not only the transaction's part."""

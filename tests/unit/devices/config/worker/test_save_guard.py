@@ -344,3 +344,30 @@ def test_an_undo_is_saved_only_after_the_trial(tmp_path):
         assert list_saved(rig) == {10}
 
     run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+@both_ways
+@pytest.mark.parametrize("down_s", [5, 900])
+@pytest.mark.parametrize("has_trial", [False, True])
+def test_a_recovery_after_the_confirm_does_not_save_a_later_trial(tmp_path, sessions, has_trial, down_s):
+    async def scenario(rig):
+        await start(rig)
+        commits = []
+
+        def die_after_confirm(point):
+            commits.extend([point] * (point == "after commit"))
+            if commits == [point, point]:
+                rig.kill()
+
+        rig.on_point = die_after_confirm
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(down_s)
+        rig.on_point = lambda _point: None
+        if has_trial:
+            type_by_hand(rig, *TRIAL)
+        await rig.restart()
+        await rig.clock.sleep(900)
+        assert (await compare(rig), list_saved(rig)) == ((HELD, {10}) if has_trial else ("InSync", {10, 20}))
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
