@@ -385,6 +385,8 @@ class DriftStatus(Model):
     """Identifies the values that the last change has set, and those that they replaced."""
     change_resends: Count | None = None
     """How often that change was found undone as a whole, and was sent again. The worker does that at most twice."""
+    applied_unverified: bool | None = None
+    """A value of the last applied spec did not come back. It stays while a newer spec is only compared."""
 
 
 class ForeignEntries(Model):
@@ -406,7 +408,7 @@ class ChangesByHand(Model):
     saved_entry: ShortText | None = None
     """The newest change by hand in the history that is known to be saved."""
     declared_removals: Annotated[tuple[ShortText, ...], Field(max_length=MAX_DECLARED_REMOVALS)] = ()
-    """Digests of the settings that were removed by hand while Git declared them."""
+    """Digests of the settings that were removed by hand while Git declared them, or by the worker."""
     own_digest: ShortText | None = None
     """Without a history: keyed digest of a running configuration whose unsaved changes are all the worker's own."""
 

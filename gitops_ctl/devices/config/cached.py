@@ -161,7 +161,7 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
         written_commits=tuple(applied)[:2],
-        has_unverified=status.drift is not None and any(entry.unverified for entry in status.drift.entries),
+        has_unverified=_has_unverified(status),
         missed_specs=_count_missed_specs(status, generation),
         secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
         unready_since=_find_unready_time(status) if plan is not None and plan.new_secrets else "",
@@ -188,6 +188,11 @@ def _digest_content(spec: JsonObject) -> str:
 def _count_missed_specs(status: IOSXEConfigStatus, generation: int) -> int:
     finished = status.outcome.generation if status.outcome else 0
     return max(0, generation - 1 - (finished or 0))
+
+
+def _has_unverified(status: IOSXEConfigStatus) -> bool:
+    drift = status.drift
+    return drift is not None and bool(drift.applied_unverified or any(entry.unverified for entry in drift.entries))
 
 
 def _is_lost(status: IOSXEConfigStatus) -> bool:

@@ -165,7 +165,7 @@ class CommandLister(Protocol):
 
 @runtime_checkable
 class ReadSplitter(Protocol):
-    """A `ConfigDriver` that can apply a filter itself. Without it, a recovery leaves the save to the next comparison."""
+    """Optional for a driver: the rest of a read. Without it, only the history shows a recovery what changed there."""
 
     def drop_selected(self, whole: Payload, subtree: Payload) -> Payload:
         """Return the part of the read `whole` that the filter `subtree` does not select."""

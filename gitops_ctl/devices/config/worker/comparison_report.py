@@ -81,6 +81,7 @@ class ComparisonReporter:
             status = statuses.record_adoption(status, check.record, ownership, now)
         else:
             status = statuses.clear_unsent_outcome(status, store.generation)
+        status = statuses.note_unverified(status, comparison.unverified, store.generation)
 
         if decision.action is ConfigAction.WRITE and decision.trigger != "Drift":
             store.defer(store.build_report(status, decision.readiness))

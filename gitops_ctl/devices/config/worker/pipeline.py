@@ -406,6 +406,8 @@ class ConfigPipeline:
             if check.decision.action is ConfigAction.ADOPT and check.decision.readiness.phase == "InSync":
                 await self._reporter.report(planner, check)
                 return self._plan_next_check(planner, check.decision)
+            # The next comparison may be of a newer spec.
+            store.defer(statuses.note_unverified(store.status, check.comparison.unverified, check.plan.generation))
 
         await store.update(store.status)
         return 0.0

@@ -174,6 +174,14 @@ def set_differences(
     return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
 
 
+def note_unverified(status: IOSXEConfigStatus, unverified: Sequence[Change], generation: int) -> IOSXEConfigStatus:
+    """Return the status with `drift.appliedUnverified` from a comparison, if the device has that generation."""
+    if not is_settled(status, generation):
+        return status
+    drift = (status.drift or DriftStatus()).model_copy(update={"applied_unverified": bool(unverified) or None})
+    return status.model_copy(update={"drift": drift})
+
+
 def set_foreign(status: IOSXEConfigStatus, held: Sequence[HeldEntry]) -> IOSXEConfigStatus:
     """Return the status with the foreign entries that stay on the device."""
     held = held[:MAX_FOREIGN_ENTRIES]

@@ -320,6 +320,9 @@ class DeviceWriter:
             await self._require_device_back()
         await self._lease.hold()
         attempt = await self._fetch_last_step()
+        if not attempt.rest_digest and self._saves.recorder is not None:
+            # A record of 0.6.0 covers only the written sections, so the next comparison asks the history.
+            attempt = msgspec.structs.replace(attempt, skips_save=True)
 
         context = self._build_context()
         async with self._watch_transaction():

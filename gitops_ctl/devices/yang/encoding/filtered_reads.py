@@ -35,7 +35,10 @@ def matches_filtered_read(
 def drop_selected(whole: etree._Element, subtree: etree._Element) -> etree._Element:
     """Return a copy of `whole` without what the filter `subtree` selects, and without the containers left empty."""
     rest = etree.Element(whole.tag)
-    for child in whole if len(subtree) else ():
+    if not len(subtree):
+        return rest
+
+    for child in whole:
         selector = subtree.find(child.tag)
         if selector is None:
             rest.append(deepcopy(child))

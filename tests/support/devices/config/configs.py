@@ -106,6 +106,7 @@ def a_full_config() -> dict[str, Any]:
             "repairs": 1,
             "changeDigest": DIGEST,
             "changeResends": 1,
+            "appliedUnverified": True,
             "lastRepairAt": MOMENT,
             "nextRepairAt": MOMENT,
         },

@@ -151,7 +151,7 @@ async def _skip_save_if_changed(state: TransactionState, session: ConfigSession)
 
     rest_digest = await state.digest_rest(await state.read_all(session))
     running = await state.read(session)
-    is_untouched = bool(rest_digest) and (running.digest, rest_digest) == (attempt.after_digest, attempt.rest_digest)
+    is_untouched = running.digest == attempt.after_digest and attempt.rest_digest in ("", rest_digest)
     state.update(skips_save=not is_untouched)
 
 

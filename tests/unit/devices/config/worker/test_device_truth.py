@@ -3,6 +3,7 @@
 import pytest
 from lxml import etree
 
+from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.worker.device_access import RECHECK_S
 from gitops_ctl.lab.simulators.iosxe import switch as simulator
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
@@ -12,7 +13,7 @@ from gitops_ctl.lab.simulators.iosxe.state import new_device
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault
 from tests.support.devices.config.device import CISCO
 from tests.support.devices.config.plans import acl, resolvers, web
-from tests.support.devices.config.worker import LEASE, build_vlans, find_condition, run_with_worker
+from tests.support.devices.config.worker import DEVICE, LEASE, build_vlans, find_condition, run_with_worker
 
 pytestmark = pytest.mark.ci
 
@@ -179,6 +180,31 @@ def test_D07_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts
         status = await commit(rig, inline | WITNESS, acceptUnverified=[key])
         assert (status["phase"], status["drift"]["total"], count_edits(rig)) == ("InSync", 0, edits)
         assert key in find_condition(status).message
+
+    add_behavior(rewrite=rewrite)
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("is_during_write", [False, True])
+def test_a_revert_that_is_compared_before_its_grant_does_not_hide_an_unverified_value(
+    tmp_path, add_behavior, is_during_write
+):
+    inline, rewrite, _ = LOST["absent"]
+
+    async def has_unverified(rig):
+        return read_state(await rig.admin.get(f"{rig.configs}/{DEVICE}")).has_unverified
+
+    async def scenario(rig):
+        rig.delays["save-config"] = 10 * is_during_write
+        await rig.declare(inline | WITNESS)
+        await rig.clock.sleep(5)
+        await rig.declare({}, grant=False)
+        await rig.wait_for_reason("GrantPending")
+        assert await has_unverified(rig)
+
+        await rig.grant()
+        await rig.wait_for_reason("InSync")
+        assert not await has_unverified(rig)
 
     add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)

@@ -61,8 +61,7 @@ def has_saved_trial(rig):
     return "trial" in rig.read_xml("startup") or 98 not in list_saved(rig)
 
 
-@pytest.mark.parametrize("sessions", [pytest.param(1, marks=pytest.mark.quick), None], ids=["history", "no history"])
-@pytest.mark.ci
+@pytest.mark.parametrize("sessions", [1, pytest.param(None, marks=pytest.mark.ci)], ids=["history", "no history"])
 @pytest.mark.parametrize("trial", TRIALS)
 def test_a_recovery_that_confirms_does_not_save_a_later_trial(tmp_path, sessions, trial):
     async def scenario(rig):
