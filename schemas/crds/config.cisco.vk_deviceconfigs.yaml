@@ -546,7 +546,7 @@ spec:
                     type: string
                     description: The newest change by hand in the history that is known to be saved.
                   declaredRemovals:
-                    description: Digests of the settings that were removed by hand while Git declared them.
+                    description: Digests of the settings that were removed by hand while Git declared them, or by the worker.
                     items:
                       maxLength: 256
                       type: string
@@ -791,6 +791,9 @@ spec:
                     type: integer
                     description: How often that change was found undone as a whole, and was sent again. The worker does that
                       at most twice.
+                  appliedUnverified:
+                    type: boolean
+                    description: A value of the last applied spec did not come back. It stays while a newer spec is only compared.
                 type: object
               foreign:
                 description: Entries of declared lists that Git lacks, and that stay until they are adopted or their removal
