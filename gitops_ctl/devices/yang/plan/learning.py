@@ -38,10 +38,12 @@ class WriteResult:
     """The desired tree of a write and the device before and after it. It explains the differences that remain.
 
     Attributes:
+        declared: `desired` before the forms that are known so far were put into it.
         owned: the ownership record before the write.
         is_repair: the write sent values that had been sent before, so what the device had may be its form of them.
     """
 
+    declared: DesiredConfig
     desired: DesiredConfig
     before: ConfigNode
     after: ConfigNode
@@ -129,7 +131,8 @@ class WriteResult:
         return self._add_hashes(DeviceForm(sent_paths, shown_paths, key, is_verified))
 
     def _add_hashes(self, form: DeviceForm) -> DeviceForm:
-        sent_hash = hash_sent(form, self.desired)
+        # `apply_forms` compares it with the same tree.
+        sent_hash = hash_sent(form, self.desired if form.is_order else self.declared)
         shown_hash = hash_shown(form, self.desired, self.after)
         return replace(form, sent_hash=sent_hash, shown_hash=shown_hash)
 

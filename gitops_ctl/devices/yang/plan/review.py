@@ -121,8 +121,8 @@ class WriteReview:
                 self._judge(remainder.result, move, is_final=is_last_try or move.ids in resent)
             remainder = self._find_remainder()
 
-        # Send the rest again.
-        if not remainder.differences:
+        # Send the rest again. What no form covers after the last try is drift for the next comparison.
+        if is_last_try or not remainder.differences:
             return None
         self._resends += 1
         resent.update(difference.ids for difference in remainder.differences)
@@ -155,7 +155,13 @@ class WriteReview:
         plan, seen = self._apply_forms(self._after)
         edit = plan_remainder(plan, seen)
         result = WriteResult(
-            plan.desired, self._before, self._after, plan.previous_ownership, self._profile, self._is_repair
+            plan.declared,
+            plan.desired,
+            self._before,
+            self._after,
+            plan.previous_ownership,
+            self._profile,
+            self._is_repair,
         )
         return _Remainder(result, edit, list(list_differences(edit)))
 

@@ -210,6 +210,28 @@ def test_a_revert_that_is_compared_before_its_grant_does_not_hide_an_unverified_
     run_with_worker(tmp_path, scenario)
 
 
+def test_an_entry_that_is_lost_around_an_unverified_value_is_sent_again_only_once(tmp_path, add_behavior):
+    dropped = ["interface/Loopback/description"]
+
+    async def scenario(rig):
+        await commit(rig, loopback(description="uplink") | WITNESS)
+        edits = count_edits(rig)
+
+        def lose_entry(point):
+            assert count_edits(rig) < edits + 10
+            if point == "before edit-config":
+                dropped[0] = "interface/Loopback"
+
+        rig.on_point = lose_entry
+        status = await commit(rig, loopback(description="uplink") | build_vlans(77, 78))
+        assert (find_condition(status).reason, set(rig.read_vlans("startup"))) == ("ValueUnverified", {77, 78})
+        await rig.clock.sleep(1800)
+        assert count_edits(rig) == edits + 2
+
+    add_behavior(rewrite=lambda native: drop(dropped[0])(native))
+    run_with_worker(tmp_path, scenario)
+
+
 def replace_vlan(native):
     for entry in find(native, "vlan/vlan-list"):
         if entry[0].text == "20":
