@@ -21,6 +21,7 @@ from typing import Any
 
 from aiohttp import web
 
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.lab.simulators.fleet_ssh import SwitchSshServer
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
 from gitops_ctl.lab.simulators.gnoi.server import GnoiServer
@@ -65,7 +66,9 @@ def _write_image(directory: Path, config: dict[str, Any]) -> Package:
 
 
 def _write_ready_file(ready: Path, images: list[Package]) -> None:
-    ready.write_text(json.dumps({image.path.name: {"sha256": image.sha256, "size": image.size} for image in images}))
+    """Write it at once, because it is read as soon as it exists."""
+    described = {image.path.name: {"sha256": image.sha256, "size": image.size} for image in images}
+    write_private(ready, json.dumps(described).encode())
 
 
 def _build_image_app(directory: Path) -> web.Application:
