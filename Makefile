@@ -146,8 +146,11 @@ bench: .venv/.synced
 	@$(BIN)/python -m tools.peers --quick
 	@$(BIN)/python -m tools.bench $(OPTIONS)
 
+# The seed selects the cases and faults of each sample, so another day tries others.
+soak: export SIMULATION_SEED ?= $(shell date +%Y%m%d)
 soak: test-tools .venv/.synced
-	@$(PYTEST) -n auto $(SPREAD) -m 'soak or property' --hypothesis-profile random --timeout 7200 $(OPTIONS) $(if $(AREA),$(AREA_FILES))
+	@echo "SIMULATION_SEED=$$SIMULATION_SEED"
+	@$(PYTEST) -n 5 $(SPREAD) -m 'soak or property' --sample $$SIMULATION_SEED --hypothesis-profile random --timeout 1800 $(OPTIONS) $(if $(AREA),$(AREA_FILES))
 
 peers: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers

@@ -50,6 +50,7 @@ pytest_plugins = [
     "tests.support.runner.components",
     "tests.support.runner.levels",
     "tests.support.runner.resumption",
+    "tests.support.runner.sampling",
     "tests.support.runner.session",
     "tests.support.runner.turns",
 ]

@@ -1,4 +1,4 @@
-# The tests at full size, with new random input. Each area is a job, because a job ends after six hours.
+# The tests with larger and new random input, and the simulations with every fault.
 name: soak
 on:
   schedule:
@@ -11,9 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area:
-          [api, app, clusters, consequences, core, devices, documents, doubles, e2e, git, guarantees, kube,
-           network_controllers, server, simulation, sync, trust]
+        target: [soak, sim]
     uses: ./.github/workflows/run.yml
     with:
-      command: make soak AREA=${{ matrix.area }}
+      command: make ${{ matrix.target }}

@@ -4,7 +4,7 @@
 - No merge without a review is applied.
 - No commit is green that a switch lacks.
 
-`PULL_SEED` repeats the choices of the long test. `make soak` gives it 42 more pull requests.
+`PULL_SEED` repeats the choices of the long test.
 """
 
 import os
@@ -384,7 +384,7 @@ def test_both_green_marks_hold_for_sixty_pull_requests(gitea, tmp_path):
     with start_team(gitea, tmp_path, switches=SWITCHES) as team:
         work = TeamWork(team, seed=int(os.environ.get("PULL_SEED") or random.randrange(2**32)))
         rounds = [
-            *[work.play_batch] * (17 if is_full_size() else 3),
+            *[work.play_batch] * 3,
             *[work.play_hasty_merges] * 5,
             *[work.play_unreviewed_merge] * 2,
             work.play_forbidden_method,

@@ -59,6 +59,7 @@ def compare_all(site):
 
 
 @pytest.mark.parametrize(("reason", "manager", "request_name", "number"), CASES)
+@pytest.mark.sampled(4)
 def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason, manager, request_name, number):
     state, before, begun = site.server.wait_for_state(), read_statuses(site), set()
     owner = site.server.list_objects(SYNC.path(NAMESPACE))[0]["metadata"]["name"]

@@ -55,6 +55,7 @@ def site(tmp_path_factory):
         pytest.param("worker-network", "commit", 1, marks=soak),
     ],
 )
+@pytest.mark.sampled(4)
 def test_a_change_finishes_after_kill_9(site: WatchedSite, victim: str, request_name: str, number: int) -> None:
     url = site.server.wait_for_state().url
     if victim == "kube-scheduler":  # it runs only while a Pod waits for a Node

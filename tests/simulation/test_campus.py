@@ -7,7 +7,6 @@ The rules are in tests/support/devices/campus/rules.py. A failure prints all tha
 """
 
 import contextlib
-import os
 
 import pytest
 
@@ -17,10 +16,10 @@ from tests.support.devices.campus.logins import RISKY_LOGIN_EDITS, SOUND_LOGIN_E
 from tests.support.devices.campus.network import SWITCHES
 from tests.support.devices.campus.system import CampusSystem, PackedCampusSystem, open_campus_system
 from tests.support.devices.campus.team import CampusTeam
+from tests.support.simulation.sizes import FIRST_SEED
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
-FIRST_SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 CAMPUSES, COMMITS_PER_CAMPUS = 50, 20
 PACKED_CAMPUSES = 3
 
@@ -105,6 +104,7 @@ def test_a_cut_of_the_management_is_rolled_back_in_spite_of_its_consent(tmp_path
 
 
 @pytest.mark.soak
+@pytest.mark.sampled(6)
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + CAMPUSES))

@@ -5,7 +5,6 @@ machines are never migrated concurrently; there is one proposal per purpose; onl
 written; and each request id is used for one attempt.
 """
 
-import os
 from collections.abc import Callable
 
 import pytest
@@ -28,11 +27,10 @@ from tests.support.simulation.faults import Kind
 from tests.support.simulation.search import Search
 
 __all__ = ["read_once"]
+from tests.support.simulation.sizes import EVERYTHING, SEED, counts, exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
-EVERYTHING = 1_000_000
 GROUPS = {
     "crash": (Kind.CRASH,),
     "lost reply, conflict, outage": (Kind.LOST, Kind.CONFLICT, Kind.AWAY),
@@ -55,15 +53,19 @@ def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster, "TargetCluster", scripted_target)
 
 
+@counts(always=1, soak=6)
 @every_scenario
-def test_guarantee_07_a_sample_of_faults_anywhere_in_a_migration_changes_nothing_in_the_end(scenario: Scenario) -> None:
+def test_guarantee_07_a_sample_of_faults_anywhere_in_a_migration_changes_nothing_in_the_end(
+    scenario: Scenario, count: int
+) -> None:
     result = explorer_of(scenario)
-    wrong = result.explore(EVERY_KIND, count=1, seed=SEED + STORIES.index(scenario))
+    wrong = result.explore(EVERY_KIND, count=count, seed=SEED + STORIES.index(scenario))
     assert not wrong, f"seed {SEED}:\n" + "\n\n".join(wrong[:3])
-    assert result.runs == 2
+    assert result.runs == 1 + count
 
 
 @pytest.mark.soak
+@exhaustive
 @pytest.mark.timeout(7200)
 @every_group
 @every_scenario
@@ -81,15 +83,18 @@ def test_guarantee_07_a_fault_at_every_point_of_a_migration_changes_nothing_in_t
     assert result.runs > 10
 
 
-@pytest.mark.soak
+@counts(soak=1, sim=60)
 @pytest.mark.timeout(7200)
 @every_scenario
 def test_a_second_fault_during_the_recovery_changes_nothing_in_the_end(
-    explorer: Callable[[Scenario], Search], scenario: Scenario, record_property: Callable[[str, object], None]
+    explorer: Callable[[Scenario], Search],
+    scenario: Scenario,
+    count: int,
+    record_property: Callable[[str, object], None],
 ) -> None:
     result = explorer(scenario)
     before = result.runs
-    wrong = result.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=60, seed=SEED)
+    wrong = result.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=count, seed=SEED)
     record_property(RUNS, {"one or two faults": result.runs - before})
     assert not wrong, f"seed {SEED}, {len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
 

@@ -4,7 +4,6 @@ On top of the invariants of every migration, these hold for each Job: it has the
 it; no other is running; it is not deleted while it runs; and kube-proxy is not removed under it.
 """
 
-import os
 from collections.abc import Callable
 
 import pytest
@@ -32,10 +31,10 @@ from tests.support.simulation.environment import Broken
 from tests.support.simulation.faults import WRITES, Kind
 
 __all__ = ["read_once"]
+from tests.support.simulation.sizes import EVERYTHING, SEED, counts, exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 KINDS = (Kind.CRASH, Kind.LOST, Kind.CONFLICT, Kind.AWAY, Kind.REPEATED, Kind.LATE)
 IDLE_S = 1300.0
 """More than two idle observations of the worker."""
@@ -48,27 +47,30 @@ def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster, "TargetCluster", scripted_target)
 
 
+@counts(always=1, soak=6)
 @every_scenario
-def test_a_sampled_fault_changes_neither_the_jobs_nor_the_end(scenario: Scenario) -> None:
+def test_a_sampled_fault_changes_neither_the_jobs_nor_the_end(scenario: Scenario, count: int) -> None:
     search = explorer_of(scenario)
-    assert search.explore(KINDS, count=1, seed=SEED + SCENARIOS.index(scenario)) == []
-    assert search.runs == 2
+    assert search.explore(KINDS, count=count, seed=SEED + SCENARIOS.index(scenario)) == []
+    assert search.runs == 1 + count
 
 
 @pytest.mark.soak
+@exhaustive
 @pytest.mark.timeout(7200)
 @every_scenario
 def test_a_fault_at_every_point_changes_neither_the_jobs_nor_the_end(
     scenario: Scenario, record_property: Callable[[str, object], None]
 ) -> None:
     search = explorer_of(scenario)
-    wrong = search.explore(KINDS, count=1_000_000, seed=SEED)
+    wrong = search.explore(KINDS, count=EVERYTHING, seed=SEED)
     record_property(RUNS, {"one fault": search.runs})
     assert not wrong, f"{len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
     assert search.runs > 100
 
 
 @pytest.mark.soak
+@exhaustive
 @every_scenario
 def test_a_fault_at_each_write_around_the_last_job_changes_nothing(scenario: Scenario) -> None:
     """The part of the search above that takes a minute: the request, the claim, the Jobs and the receipt."""
@@ -77,7 +79,7 @@ def test_a_fault_at_each_write_around_the_last_job_changes_nothing(scenario: Sce
     writes = [point for point in search.points if point.verb in WRITES]
     last = max(index for index, point in enumerate(writes) if point.name == f"create {JOBS}")
     search.points = tuple(writes[last - 9 : last + 5])
-    assert search.explore(KINDS, count=1_000_000, seed=SEED) == []
+    assert search.explore(KINDS, count=EVERYTHING, seed=SEED) == []
     assert search.runs > 20
 
 

@@ -4,7 +4,6 @@ The invariants in tests/support/devices/upgrades/simulation/drain.py hold beside
 evicted by force, the PodDisruptionBudget holds, no foreign cordon is removed, and nothing of a drain is left behind.
 """
 
-import os
 import random
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
@@ -29,10 +28,10 @@ from tests.support.devices.upgrades.simulation.operators import ACTIONS, standin
 from tests.support.devices.upgrades.simulation.search import Search
 from tests.support.simulation.counts import JOINED, RUNS
 from tests.support.simulation.loop import run_virtually
+from tests.support.simulation.sizes import SEED, counts, exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 GROUPS = {"faults": tuple(FAULTS), "actions": tuple(name + when for name in ACTIONS for when in ("", AT_ONCE))}
 EVERY_KIND = (*GROUPS["faults"], *GROUPS["actions"])
 _BY_NAME = {scenario.name: scenario for scenario in DRAINS}
@@ -67,13 +66,15 @@ def _assert_none(wrong: list[str]) -> None:
     assert not wrong, f"seed {SEED}, {len(wrong)} runs:\n" + "\n\n".join(wrong[:10])
 
 
+@counts(always=2, soak=40)
 @scenarios()
-def test_a_sample_of_faults_and_actions_in_a_drain_breaks_no_invariant(search: Search) -> None:
+def test_a_sample_of_faults_and_actions_in_a_drain_breaks_no_invariant(search: Search, count: int) -> None:
     events = search.events(EVERY_KIND, [at for at in _list_drain_points(search) if at.is_write])
-    _assert_none(search.wrong(random.Random(f"{SEED} {search.scenario.name}").sample(events, 2), search.run))
+    _assert_none(search.wrong(random.Random(f"{SEED} {search.scenario.name}").sample(events, count), search.run))
 
 
 @pytest.mark.soak
+@exhaustive
 @pytest.mark.parametrize("group", GROUPS)
 @scenarios()
 def test_a_fault_or_an_action_at_every_point_of_a_drain_breaks_no_invariant(search: Search, group: str) -> None:
@@ -81,12 +82,12 @@ def test_a_fault_or_an_action_at_every_point_of_a_drain_breaks_no_invariant(sear
     _assert_none(search.wrong(search.events(GROUPS[group], points), search.run))
 
 
-@pytest.mark.soak
+@counts(soak=20, sim=100)
 @scenarios("two_pods")
-def test_a_second_fault_soon_after_one_in_a_drain_breaks_no_invariant(search: Search) -> None:
+def test_a_second_fault_soon_after_one_in_a_drain_breaks_no_invariant(search: Search, count: int) -> None:
     draw = random.Random(SEED)
     events = search.events(EVERY_KIND, [at for at in _list_drain_points(search) if at.is_write])
-    _assert_none(search.wrong(draw.sample(events, 100), partial(search.run_two, draw=draw)))
+    _assert_none(search.wrong(draw.sample(events, count), partial(search.run_two, draw=draw)))
 
 
 @scenarios("two_pods")

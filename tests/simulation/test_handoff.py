@@ -4,7 +4,6 @@ The invariants are in tests/support/devices/nodes/simulation.py: no mutation is 
 rollout holds a device that is leaving, nothing is deleted by force, a foreign cordon stays, and no phase is undone.
 """
 
-import os
 import random
 from functools import cache
 from unittest import mock
@@ -21,10 +20,9 @@ from tests.support.devices.nodes.simulation import (
 )
 from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, Event
 from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
+from tests.support.simulation.sizes import EVERYTHING, SEED, counts, draw_sample
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
-
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 
 
 @cache
@@ -45,16 +43,16 @@ def test_a_rollout_that_is_about_to_lock_the_device_loses_it_to_a_handoff() -> N
     assert (end.held, search.harness.invariants.has_sent) == ((), False)
 
 
-@pytest.mark.soak
-def test_a_fault_at_every_point_of_a_handoff_breaks_no_invariant() -> None:
+@counts(soak=40, sim=EVERYTHING)
+def test_a_fault_at_any_point_of_a_handoff_breaks_no_invariant(count: int) -> None:
     search = get_search(is_requested=True)
-    assert_sound(search, search.events(tuple(FAULTS), search.list_own_points()))
+    assert_sound(search, draw_sample(search.events(tuple(FAULTS), search.list_own_points()), count))
 
 
-@pytest.mark.soak
-def test_a_request_at_any_point_of_a_rollout_breaks_no_invariant() -> None:
+@counts(soak=30, sim=EVERYTHING)
+def test_a_request_at_any_point_of_a_rollout_breaks_no_invariant(count: int) -> None:
     search = get_search(is_requested=False)
-    assert_sound(search, search.events([HANDOFF + AT_ONCE]))
+    assert_sound(search, draw_sample(search.events([HANDOFF + AT_ONCE]), count))
 
 
 def test_the_invariants_see_a_handoff_that_does_not_wait() -> None:

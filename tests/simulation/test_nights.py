@@ -6,7 +6,6 @@ verdicts come from the switches. A failure prints what was typed.
 """
 
 import contextlib
-import os
 import re
 from functools import partial
 
@@ -17,10 +16,10 @@ from tests.support.devices.campus.system import open_campus_system
 from tests.support.devices.nights.network import NEW, OLD
 from tests.support.devices.nights.system import NightsSystem
 from tests.support.devices.nights.team import NightsTeam
+from tests.support.simulation.sizes import FIRST_SEED
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(1800)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 SOAK = ("--soak", "1m")
 
 
@@ -34,8 +33,8 @@ def _forget_parsed_policies():
 
 @contextlib.contextmanager
 def open_team(home, **campus):
-    with open_campus_system(home, SEED, partial(NightsSystem, **campus)) as system:
-        team = NightsTeam(system, home, SEED)
+    with open_campus_system(home, FIRST_SEED, partial(NightsSystem, **campus)) as system:
+        team = NightsTeam(system, home, FIRST_SEED)
         try:
             team.onboard()
             yield team

@@ -12,13 +12,20 @@ from tests.support.simulation.counts import RUNS
 from tests.support.simulation.explorer import Explorer
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.scenarios import STORIES, Scenario
+from tests.support.simulation.sizes import exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci, pytest.mark.timeout(600)]
 
 Explorers = Callable[[Scenario], Explorer]
 every_scenario = pytest.mark.parametrize("scenario", STORIES, ids=lambda scenario: scenario.name)
 every_day_and_all = pytest.mark.parametrize(
-    "stride", [11, pytest.param(1, marks=[pytest.mark.soak, pytest.mark.timeout(3600)])], ids=["sample", "all"]
+    "stride",
+    [
+        11,
+        pytest.param(7, marks=pytest.mark.soak),
+        pytest.param(1, marks=[pytest.mark.soak, exhaustive, pytest.mark.timeout(3600)]),
+    ],
+    ids=["sample", "larger sample", "all"],
 )
 
 

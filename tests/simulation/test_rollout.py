@@ -5,7 +5,6 @@ unclaimed, every grant has a reservation, budgets hold, and nothing is claimed a
 reports what it waits for, and a recovery ends whatever needs one.
 """
 
-import os
 import random
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
@@ -23,10 +22,10 @@ from tests.support.devices.upgrades.simulation.operators import ACTIONS
 from tests.support.devices.upgrades.simulation.scenarios import STORIES, Scenario
 from tests.support.devices.upgrades.simulation.search import Restore, Search
 from tests.support.simulation.counts import JOINED, RUNS
+from tests.support.simulation.sizes import EVERYTHING, SEED, counts, draw_sample, exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci, pytest.mark.timeout(3600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 _STOPPED = ("delay", "second manager", "former manager")
 GROUPS = {
     "faults": tuple(kind for kind in FAULTS if kind not in _STOPPED),
@@ -35,7 +34,6 @@ GROUPS = {
     "policy": tuple(name + when for name in ACTIONS if "policy" in name for when in ("", AT_ONCE)),
 }
 EVERY_KIND = tuple(kind for kinds in GROUPS.values() for kind in kinds)
-PAIRS = 200
 _BY_NAME = {scenario.name: scenario for scenario in STORIES}
 _search_of = lru_cache(maxsize=2)(lambda name: Search(_BY_NAME[name]))
 
@@ -72,10 +70,13 @@ def _sent(search: Search) -> list[str]:
     return [item["method"] for item in device["mutations"]] + ["Commit"] * len(device["commits"])
 
 
+@counts(always=2, soak=40)
 @scenarios()
-def test_guarantee_04_a_sample_of_faults_and_actions_anywhere_in_a_rollout_sends_nothing_twice(search: Search) -> None:
+def test_guarantee_04_a_sample_of_faults_and_actions_anywhere_in_a_rollout_sends_nothing_twice(
+    search: Search, count: int
+) -> None:
     draw = random.Random(f"{SEED} {search.scenario.name}")
-    _nothing_wrong(search.wrong(draw.sample(_effects(search), 2), search.run))
+    _nothing_wrong(search.wrong(draw.sample(_effects(search), count), search.run))
 
 
 @scenarios("reload", "rollback", "lost_uplink", "netconf_reload", "netconf_rollback", "netconf_lost_uplink")
@@ -91,6 +92,7 @@ def test_guarantee_04_a_kill_at_every_claim_sends_nothing_twice(search: Search) 
 
 
 @pytest.mark.soak
+@exhaustive
 @pytest.mark.parametrize("group", GROUPS)
 @scenarios()
 def test_guarantee_04_a_fault_or_an_action_at_every_point_sends_nothing_twice(search: Search, group: str) -> None:
@@ -98,18 +100,23 @@ def test_guarantee_04_a_fault_or_an_action_at_every_point_sends_nothing_twice(se
     assert search.runs.total() > len(search.points)
 
 
-@pytest.mark.soak
+@counts(soak=8, sim=200)
 @scenarios()
-def test_guarantee_04_a_second_fault_soon_after_a_fault_or_an_action_sends_nothing_twice(search: Search) -> None:
+def test_guarantee_04_a_second_fault_soon_after_a_fault_or_an_action_sends_nothing_twice(
+    search: Search, count: int
+) -> None:
     draw = random.Random(SEED)
-    _nothing_wrong(search.wrong(draw.sample(_effects(search), PAIRS), partial(search.run_two, draw=draw)))
+    _nothing_wrong(search.wrong(draw.sample(_effects(search), count), partial(search.run_two, draw=draw)))
 
 
-@pytest.mark.soak
+@counts(soak=10, sim=EVERYTHING)
 @pytest.mark.parametrize("with_journal", [True, False], ids=["journal_kept", "journal_lost"])
 @scenarios("reload", "prepare_and_activate", "supervisors_one_by_one", "rollback", "netconf_reload")
-def test_guarantee_04_a_restore_of_any_earlier_store_sends_nothing_twice(search: Search, with_journal: bool) -> None:
-    _nothing_wrong(search.wrong(search.restores(with_journal=with_journal), search.restore))
+def test_guarantee_04_a_restore_of_any_earlier_store_sends_nothing_twice(
+    search: Search, with_journal: bool, count: int
+) -> None:
+    restores = draw_sample(search.restores(with_journal=with_journal), count)
+    _nothing_wrong(search.wrong(restores, search.restore))
 
 
 # -- single runs, looked at closely ------------------------------------------------------------------------------------

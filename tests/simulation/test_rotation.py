@@ -4,7 +4,6 @@ The invariants are in tests/support/devices/nodes/simulation.py: no mutation is 
 during a mutation, nothing is deleted by force, a foreign cordon stays, and no account exists beside an older one's Pod.
 """
 
-import os
 import random
 from functools import cache
 from unittest import mock
@@ -23,10 +22,10 @@ from tests.support.devices.nodes.simulation import (
 )
 from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, Event
 from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
+from tests.support.simulation.sizes import EVERYTHING, SEED, counts, draw_sample
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(3600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 STORIES = {
     "rotation_first": (NEW_EPOCH, 0),
     "rotation_waits": (NEW_EPOCH, ACTIVATING_TURN),
@@ -53,18 +52,18 @@ def test_a_replacement_that_is_due_just_before_a_mutation_repeats_none(action: s
     assert_sound(search, search.events([action + AT_ONCE], points))
 
 
-@pytest.mark.soak
+@counts(soak=20, sim=EVERYTHING)
 @pytest.mark.parametrize("story", STORIES)
-def test_a_fault_at_every_point_of_a_replacement_breaks_no_invariant(story: str) -> None:
+def test_a_fault_at_any_point_of_a_replacement_breaks_no_invariant(story: str, count: int) -> None:
     search = get_search(story)
-    assert_sound(search, search.events(tuple(FAULTS), search.list_own_points()))
+    assert_sound(search, draw_sample(search.events(tuple(FAULTS), search.list_own_points()), count))
 
 
-@pytest.mark.soak
+@counts(soak=20, sim=EVERYTHING)
 @pytest.mark.parametrize("action", [NEW_EPOCH, EXPOSE])
-def test_a_replacement_that_is_due_at_any_point_of_a_rollout_breaks_no_invariant(action: str) -> None:
+def test_a_replacement_that_is_due_at_any_point_of_a_rollout_breaks_no_invariant(action: str, count: int) -> None:
     search = get_search()
-    assert_sound(search, search.events([action + AT_ONCE]))
+    assert_sound(search, draw_sample(search.events([action + AT_ONCE]), count))
 
 
 def test_the_invariants_see_a_rotation_that_does_not_wait() -> None:

@@ -4,7 +4,6 @@ These invariants are checked after every write: no switch while a reservation ex
 quotas match the Nodes; flavors are disjoint; nothing immutable is rewritten; and no foreign field is written.
 """
 
-import os
 from collections.abc import Callable
 from fractions import Fraction
 from typing import Any
@@ -19,11 +18,10 @@ from tests.support.clusters.scheduling.simulation.walks import walked
 from tests.support.simulation.environment import Broken
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.search import Search
+from tests.support.simulation.sizes import EVERYTHING, FIRST_SEED, SEED, counts, exhaustive
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow, pytest.mark.timeout(600)]
 
-SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
-EVERYTHING = 1_000_000
 GROUPS = {
     "crash": (Kind.CRASH,),
     "lost reply, conflict, outage": (Kind.LOST, Kind.CONFLICT, Kind.AWAY),
@@ -54,6 +52,16 @@ def test_guarantee_07_a_sample_of_faults_anywhere_in_scheduling_changes_nothing_
 
 
 @pytest.mark.soak
+@every_scenario
+def test_guarantee_07_a_larger_sample_of_faults_in_scheduling_changes_nothing_in_the_end(scenario: Scenario) -> None:
+    result = search_of(scenario)
+    wrong = result.explore(EVERY_KIND, count=4, seed=SEED + STORIES.index(scenario))
+    assert not wrong, f"seed {SEED}:\n" + "\n\n".join(wrong)
+    assert result.runs > 4
+
+
+@pytest.mark.soak
+@exhaustive
 @pytest.mark.timeout(7200)
 @every_group
 @every_scenario
@@ -66,14 +74,14 @@ def test_guarantee_07_a_fault_at_every_point_of_scheduling_changes_nothing_in_th
     assert result.runs > 10
 
 
-@pytest.mark.soak
+@counts(soak=1, sim=60)
 @pytest.mark.timeout(7200)
 @every_scenario
 def test_a_second_fault_during_the_recovery_of_scheduling_changes_nothing_in_the_end(
-    search: Callable[[Scenario], Search], scenario: Scenario
+    search: Callable[[Scenario], Search], scenario: Scenario, count: int
 ) -> None:
     result = search(scenario)
-    wrong = result.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=60, seed=SEED)
+    wrong = result.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=count, seed=SEED)
     assert not wrong, f"seed {SEED}, {len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
 
 
@@ -82,11 +90,11 @@ def test_in_a_random_history_the_invariants_hold_and_the_end_is_the_plan_of_the_
     assert walked(SEED + number)["policy"] in ("None", "Hold", "HoldAndDrain")
 
 
-@pytest.mark.soak
+@counts(soak=20, sim=500)
 @pytest.mark.timeout(7200)
-def test_in_many_random_histories_the_invariants_hold_and_the_end_is_the_plan_of_the_nodes() -> None:
+def test_in_many_random_histories_the_invariants_hold_and_the_end_is_the_plan_of_the_nodes(count: int) -> None:
     wrong = []
-    for seed in range(500):
+    for seed in range(FIRST_SEED, FIRST_SEED + count):
         try:
             walked(seed)
         except Broken as error:

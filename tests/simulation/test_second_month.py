@@ -1,17 +1,16 @@
 """The campus of test_campus.py with ACLs edited by hand, power cuts in each phase of a write, and rotations."""
 
 import itertools
-import os
 import re
 
 import pytest
 
 from tests.support.devices.campus.network import HOST_PORTS, SWITCHES
 from tests.support.devices.campus.second_month import FIRST_COMMUNITY, PHASES, open_second_month
+from tests.support.simulation.sizes import FIRST_SEED
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
-FIRST_SEED = int(os.environ.get("SIMULATION_SEED", "1"))
 PACES = (1, 3, 6)
 
 
@@ -28,6 +27,7 @@ def test_a_short_story_keeps_every_rule(tmp_path):
 
 
 @pytest.mark.soak
+@pytest.mark.sampled(4)
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 20))

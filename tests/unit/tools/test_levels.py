@@ -9,7 +9,6 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-import yaml
 
 from tests.support.runner.levels import LEVELS, find_module_level, may_have_level
 
@@ -18,7 +17,7 @@ pytestmark = pytest.mark.ci
 ROOT = Path(__file__).parents[3]
 CONFTEST = """
 import pytest
-pytest_plugins = [f"tests.support.runner.{name}" for name in ("components", "levels", "resumption", "turns")]
+pytest_plugins = [f"tests.support.runner.{name}" for name in ("components", "levels", "resumption", "sampling", "turns")]
 @pytest.fixture
 def github_interface(): ...
 """
@@ -46,7 +45,7 @@ def test_sweep(case): ...
 
 
 def write_suite(directory, files):
-    markers = "".join(f"  {name}\n" for name in (*LEVELS, "needs", "cluster", "exclusive", "soak"))
+    markers = "".join(f"  {name}\n" for name in (*LEVELS, "needs", "cluster", "exclusive", "soak", "sampled"))
     (directory / "pytest.ini").write_text(f"[pytest]\nmarkers =\n{markers}")
     (directory / "conftest.py").write_text(CONFTEST)
     for name, text in files.items():
@@ -101,6 +100,22 @@ def test_a_second_run_takes_only_the_files_that_have_not_passed(tmp_path):
     assert run_pytest(tmp_path, *options) == (0, set())
 
 
+def test_a_seed_selects_the_same_sample_in_each_worker(tmp_path):
+    tests = """
+def test_plain(): ...
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("case", [*range(9), pytest.param("largest", marks=pytest.mark.sampled(0))])
+def test_many(case): ...
+"""
+    write_suite(tmp_path, {"test_a.py": tests})
+    _, first = run_pytest(tmp_path, "--sample=1")
+    _, every = run_pytest(tmp_path)
+
+    assert (len(first), len(every), first & {"plain", "many[largest]"}) == (3, 11, {"plain"})
+    assert run_pytest(tmp_path, "--sample=1", "-n2") == (0, first)
+    assert run_pytest(tmp_path, "--sample=2")[1] != first
+
+
 def test_an_exclusive_file_holds_its_lock_from_its_first_test_to_its_last(tmp_path):
     check = """
 from gitops_ctl.core.system.file_lock import lock_path
@@ -148,16 +163,6 @@ def test_make_test_has_tests_of_every_package():
     quick = [file for file, source in read_test_files().items() if may_have_level(source, "quick")]
     places = [f"tests/unit/{path.parent.name}/" for path in ROOT.glob("gitops_ctl/*/__init__.py")]
     assert [place for place in places if not any(file.startswith(place) for file in quick)] == []
-
-
-def test_the_weekly_jobs_are_the_areas_with_tests_at_full_size():
-    jobs = yaml.safe_load((ROOT / ".github/workflows/soak.yml").read_text())["jobs"]
-    marked = [file for file, source in read_test_files().items() if re.search(r"mark\.(soak|property)\b", source)]
-    areas = {re.match(r"tests/(?:unit/|cluster/|peers/)?(\w+)", file)[1] for file in marked}
-
-    # The conformance tests need input that a workflow does not have. Those of `contract` need the newest
-    # Kubernetes, and run nightly.
-    assert set(jobs["soak"]["strategy"]["matrix"]["area"]) == areas - {"conformance", "contract"}
 
 
 def test_every_file_that_runs_a_device_controller_on_the_shared_server_is_exclusive():
