@@ -379,6 +379,7 @@ def test_both_green_marks_hold_in_a_short_sample(gitea, tmp_path):
 
 
 @pytest.mark.soak
+@pytest.mark.starts_first
 @pytest.mark.timeout(3600)
 def test_both_green_marks_hold_for_sixty_pull_requests(gitea, tmp_path):
     with start_team(gitea, tmp_path, switches=SWITCHES) as team:

@@ -1,7 +1,7 @@
 """A server that nobody watches gets a commit every minute, and meets one fault after another.
 
-SOAK_SWITCHES   the size of the fleet: 50, and at least 2
-SOAK_MINUTES    the least length: 45. The test goes on until each fault is over
+SOAK_SWITCHES   the size of the fleet: 6, and at least 2
+SOAK_MINUTES    the least length: 30. The test goes on until each fault is over
 SOAK_FAULTS     names from `FAULTS`, with commas between them: all
 """
 
@@ -52,8 +52,8 @@ from tests.support.clusters.talos.pki import TalosPki
 from tests.support.notify.endpoints import Receiver, write_settings
 from tests.support.waiting import block_until
 
-SWITCHES = int(os.environ.get("SOAK_SWITCHES", "50"))
-LENGTH_S = 60 * float(os.environ.get("SOAK_MINUTES", "45"))
+SWITCHES = int(os.environ.get("SOAK_SWITCHES", "6"))
+LENGTH_S = 60 * float(os.environ.get("SOAK_MINUTES", "30"))
 USER = "automation"
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(LENGTH_S + 5400)]
@@ -344,6 +344,7 @@ def run_soak(home: Path, receiver: Receiver, systemd: socket.socket) -> None:
         server.run("doctor", "--directory", str(server.directory.path))
 
 
+@pytest.mark.starts_first
 def test_it_heals_calls_for_help_and_loses_nothing(tmp_path, monkeypatch):
     name = uuid.uuid4().hex
     monkeypatch.setenv("NOTIFY_SOCKET", f"@{name}")

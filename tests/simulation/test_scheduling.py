@@ -57,7 +57,7 @@ def test_guarantee_07_a_larger_sample_of_faults_in_scheduling_changes_nothing_in
     result = search_of(scenario)
     wrong = result.explore(EVERY_KIND, count=4, seed=SEED + STORIES.index(scenario))
     assert not wrong, f"seed {SEED}:\n" + "\n\n".join(wrong)
-    assert result.runs > 4
+    assert result.runs == 5
 
 
 @pytest.mark.soak

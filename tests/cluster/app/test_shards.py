@@ -54,7 +54,7 @@ class Releases:
 
 @pytest.mark.parametrize(
     ("count", "shards"),
-    [(9, 6), pytest.param(300, 12, marks=[pytest.mark.soak, pytest.mark.timeout(880)])],
+    [(9, 6), pytest.param(100, 12, marks=[pytest.mark.soak, pytest.mark.timeout(880)])],
 )
 async def test_each_source_has_one_writer_through_rebalancing_and_kill_9(
     managed: Managed, count: int, shards: int

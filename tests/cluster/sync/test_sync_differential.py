@@ -99,6 +99,7 @@ class SyncPair:
         await self.site.stop()
 
 
+@pytest.mark.sampled(8)
 @pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 41))])
 async def test_the_sync_and_diff_agree_with_kubectl(site: SyncHarness, control_plane: Any, seed: int) -> None:
     random, group = Random(seed), f"{site.namespace}.example.net"

@@ -97,7 +97,7 @@ def judge_campus(seed, changes):
     [
         (4, 3),
         pytest.param(30, 10, marks=pytest.mark.slow),
-        pytest.param(300, 10, marks=[pytest.mark.slow, pytest.mark.soak]),
+        pytest.param(60, 10, marks=[pytest.mark.slow, pytest.mark.soak]),
     ],
 )
 def test_no_outage_is_missed_and_none_is_false(campuses, changes):

@@ -126,7 +126,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     # A file waits for the compiler only after all others. Walks are long, so they start before the short tests.
     waiting = {item.path for item in items if needs_compiler(item)}
     walks = {item.path for item in items if item.get_closest_marker("e2e")}
-    items.sort(key=lambda item: (item.path in waiting, item.path not in walks))
+    longest = {item.path for item in items if item.get_closest_marker("starts_first")}
+    items.sort(key=lambda item: (item.path in waiting, item.path not in longest, item.path not in walks))
 
 
 def _fits_releases(item: pytest.Item) -> bool:

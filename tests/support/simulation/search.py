@@ -81,7 +81,7 @@ class Search:
         if not self.one_process or len(plans) < FEW:
             return [self._outcome(FaultPlan(faults)) for faults in plans]
         result = Trunk(plans).play(self._outcome)
-        self.runs += len(result)
+        self.runs += len(result) - 1  # the trunk has counted itself, but only repeats the run without faults
         return [result.get(faults, Outcome(f"{self._said(faults)}: the run never came there")) for faults in plans]
 
     def _outcome(self, plan: FaultPlan) -> Outcome:

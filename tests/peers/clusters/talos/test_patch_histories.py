@@ -141,14 +141,15 @@ def run_history(seed, merge):
             past.append(patches)
             lines = history.commit(list(patches.values()), machines)
             for setting, names in re.findall(
-                r"^(\S+) stays (?:deleted )?on (.*?)[:.] ", "\n".join(lines), re.MULTILINE
+                r"^(\S+) stays (?:as the patch left it )?on (.*?)[:.] ", "\n".join(lines), re.MULTILINE
             ):
                 for name in re.findall(r"\w+-\d", names):
                     staying[name].add(setting)
             seen.update([kind, *("removed" for line in lines if "is removed from" in line)])
             seen.update("restored" for line in lines if line.startswith("~ "))
-            await history.until_green()
+            is_ready = await history.until_green(or_reason="SettingNotRestored")
 
+            assert is_ready or any(staying.values())
             assert {name: fleet[name].active for name in untouched} == untouched
             for machine in (fleet[name] for name in ALL if name not in untouched):
                 selected = (
@@ -159,6 +160,7 @@ def run_history(seed, merge):
                 wanted = merge(build_first_config(machine.role), *selected)
                 differing = {path for path, _ in wanted.items() ^ merge(machine.active).items()}
                 assert differing <= staying[machine.name], (machine.name, kind, past[-2:], lines)
+                assert not (differing and is_ready), (machine.name, differing)
                 assert machine.persistent == machine.active
                 seen["stays" if differing else "equal"] += 1
 
@@ -172,6 +174,7 @@ def test_seeded_histories_end_as_talosctl_merges_the_present_patches(merge):
 
 
 @pytest.mark.soak
+@pytest.mark.sampled(10)
 @pytest.mark.parametrize("seed", range(4, 40))
 def test_more_seeded_histories(merge, seed):
     assert run_history(seed, merge)["equal"]

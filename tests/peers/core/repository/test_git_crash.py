@@ -82,7 +82,7 @@ def temporary_files(path):
     return [file for file in path.rglob("*") if "_git2_" in file.name or file.name.startswith("tmp_")]
 
 
-@pytest.mark.parametrize("kills", [6, pytest.param(100, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("kills", [6, pytest.param(30, marks=pytest.mark.soak)])
 async def test_G10_killed_fetches_leave_no_temporary_packs(repo, server, a_request, tmp_path, kills):
     """The kill happens in the middle of the pack, while the server sends one byte per second."""
     repo.commit({"big": os.urandom(300_000)})

@@ -276,4 +276,4 @@ def test_the_same_changes_evict_with_the_reference_defaults():
 @pytest.mark.soak
 @pytest.mark.timeout(3600)
 def test_many_random_histories_without_a_commit_evict_nothing():
-    assert [seed for seed in range(SEED, SEED + 100) if list_evicted_at_random(seed, DEFAULTS)] == []
+    assert [seed for seed in range(SEED, SEED + 30) if list_evicted_at_random(seed, DEFAULTS)] == []

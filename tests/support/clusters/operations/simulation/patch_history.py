@@ -64,15 +64,17 @@ class PatchHistory:
         harness.commit(more=more)
         return lines
 
-    async def until_green(self) -> None:
-        """Wait until the cluster is Ready, and nothing has happened for a while."""
+    async def until_green(self, *, or_reason: str | None = None) -> bool:
+        """Wait until the cluster is Ready or has that reason, and nothing happens for a while. Return if it is Ready."""
         harness = self._harness
 
         def is_green() -> bool:
             phases = {obj.get("status", {}).get("phase") for obj in harness.get("talosoperations").values()}
-            return phases <= {"Succeeded", "Cancelled"} and cluster_ready(harness)[0] == "True"
+            status, reason = cluster_ready(harness)
+            return phases <= {"Succeeded", "Cancelled"} and (status == "True" or reason == or_reason)
 
         await harness.until(is_green, quiet_s=5.0)
+        return cluster_ready(harness)[0] == "True"
 
     def _build_machine(self, name: str) -> dict[str, Any]:
         role = self._harness.live.machines[name].role
