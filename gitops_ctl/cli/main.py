@@ -208,7 +208,8 @@ def _build_unknown_error(name: str) -> Refused:
 
     if name == "approve":
         hint = (
-            "for a colleague's change, run `gitops-ctl review approve`; for a rollout, `gitops-ctl upgrade --approve`"
+            "for a colleague's change, run `gitops-ctl review approve`; "
+            "for a rollout, `gitops-ctl upgrade --approve`, or `gitops-ctl rollout approve FILE` to edit its file"
         )
         return Refused(message, code=ErrorCode.USAGE, hint=hint)
 
