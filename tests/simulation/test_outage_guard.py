@@ -149,6 +149,25 @@ def test_a_switch_that_is_only_compared_keeps_what_it_had(site):
     assert site.is_cut
 
 
+@pytest.mark.parametrize("policy", ["report", "pause"])
+def test_the_commit_that_enforces_an_earlier_outage_is_held_whole_and_gets_the_consent(site, policy):
+    site.set_drift_policy("dist-1", policy)
+    site.edit("dist-1", CUT)
+    site.run("commit", "--yes")
+    site.run("follow", code=2)
+
+    site.set_drift_policy("dist-1", "revert")
+    site.edit("access-3", "ntp server 192.0.2.201")
+    assert " ".join(CONSENT) in site.run("commit", "--yes")
+    assert " ".join(CONSENT) in site.run("follow", code=1)
+    assert (site.list_held(), site.is_cut) == ({"dist-1", "access-3"}, False)
+
+    site.run(*CONSENT, code=2)
+    site.run("commit", "--yes")
+    site.run("follow")
+    assert site.is_cut
+
+
 def test_a_new_name_of_the_configuration_releases_nothing(site):
     site.edit("dist-1", CUT)
     site.run("commit", "--yes")

@@ -18,6 +18,7 @@ from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
 from gitops_ctl.devices.config.declared_cables import read_graph_text, read_identities
 from gitops_ctl.devices.config.declared_facts import read_declared_facts
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
+from gitops_ctl.devices.config.outages.consent import is_guarded
 from gitops_ctl.devices.config.outages.versions import CommitEdit, ConfigVersion, ConfigWrite, SpecEdit, SwitchVersions
 from gitops_ctl.devices.consequences.facts import NO_FACTS, HiddenFacts, add_facts
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
@@ -177,7 +178,14 @@ class NetworkFiles(SwitchVersions):
             if old is None or new is None:
                 yield CommitEdit(own, may_worsen=True)
             elif (edit := self.compare(ConfigWrite(old, new))).changes_spec:
-                yield CommitEdit(own, edit.may_worsen)
+                yield CommitEdit(own, edit.may_worsen or self._enforces_harm(ConfigWrite(old, new), base, own))
+
+    def _enforces_harm(self, edit: ConfigWrite, base: str, commit: str) -> bool:
+        """Return True if a commit enforces earlier edits that may make something worse. Nothing held those so far."""
+        if is_guarded(self.read_object(edit.old)) or not is_guarded(self.read_object(edit.new)):
+            return False
+        present = self.find_version(base, edit.new, tree=self.find_tree(commit))
+        return present is None or self.may_worsen(ConfigWrite(present, edit.new))
 
     def is_return(self, write: ConfigWrite, written: Sequence[str]) -> bool:
         if not written or not self.store.contains(written[0]):

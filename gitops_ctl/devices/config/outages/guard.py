@@ -132,6 +132,7 @@ class OutageGuard:
             memory = self._memories[source, namespace]
             await self._answer(memory, inputs, revision)
             held = {**dict(hold_until_planned(memory.mutual, behind)), **memory.holds}
+            held |= dict(hold_until_written(memory.holds, behind))
             holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
             self._routes |= {NamespacedName(namespace, name): own for name, own in memory.routes.items()}
         return holds
@@ -188,6 +189,26 @@ def hold_until_planned(
             if others := sort_names(unplanned - {declared.device}):
                 message = f"waiting for the plan of {format_list(others)}, because the writes rely on each other"
                 yield config.key.name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
+
+
+def hold_until_written(
+    holds: Mapping[str, OutageHold], behind: Sequence[tuple[ConfigState, DeclaredConfig]]
+) -> Iterator[tuple[str, OutageHold]]:
+    """Yield the configurations whose commit became held during a write of it. They wait, but ask for no consent yet.
+
+    That write may itself have silenced a switch and so raised a doubt, which its rollback settles.
+    """
+    writing: dict[str, set[str]] = defaultdict(set)
+    for config, declared in behind:
+        is_under_way = config.is_changing and config.is_granted and not declared.is_outdated
+        if is_under_way and (hold := holds.get(config.key.name)):
+            for commit in hold.commits:
+                writing[commit].add(declared.device)
+
+    for name, hold in holds.items():
+        if devices := sort_names({device for commit in hold.commits for device in writing[commit]}):
+            message = f"waiting for the end of the write of {format_list(devices)}, because the network has changed"
+            yield name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
 
 
 def _get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion:

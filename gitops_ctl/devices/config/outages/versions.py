@@ -40,7 +40,7 @@ class SpecEdit(NamedTuple):
 
 
 class CommitEdit(NamedTuple):
-    """One commit's own change of a spec."""
+    """One commit's own change of a spec. One that starts to enforce it also answers for the edits before it."""
 
     commit: str
     may_worsen: bool

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
-from gitops_ctl.devices.config.outages.guard import hold_until_planned
+from gitops_ctl.devices.config.outages.guard import hold_until_planned, hold_until_written
 from gitops_ctl.devices.config.plan.order import MAX_PARTS, MutualWrites, plan_order
 from tests.support.devices.config.fleet import Fleet, key
 from tests.support.devices.consequences.campus import (
@@ -115,6 +115,20 @@ def test_a_write_that_waits_for_another_gets_no_slot_and_leaves_the_canary_to_it
 def test_the_forecast_puts_a_write_after_those_that_it_relies_on():
     changes = [PendingChange(key(name), True, after=frozenset({key("c")} - {key(name)})) for name in "abc"]
     assert PacedFleet(key("main"), 4, 3).forecast(changes) == [[key("c")], [key("a"), key("b")]]
+
+
+def test_a_commit_that_becomes_held_during_its_write_asks_for_no_consent_until_that_has_ended():
+    holds = {name: OutageHold("a doubt", ("other" if name == "c" else "own",)) for name in "abc"}
+
+    def list_waiting(*, is_changing=True, is_granted=True, is_outdated=False):
+        config = SimpleNamespace(key=key("a"), is_changing=is_changing, is_granted=is_granted)
+        behind = [(config, DeclaredConfig(device="a", is_outdated=is_outdated))]
+        return {name: hold.reason for name, hold in hold_until_written(holds, behind)}
+
+    assert list_waiting() == {"a": "OtherWriteFirst", "b": "OtherWriteFirst"}
+    assert list_waiting(is_changing=False) == {}
+    assert list_waiting(is_granted=False) == {}  # a repair, or the write of an earlier spec
+    assert list_waiting(is_outdated=True) == {}
 
 
 def test_two_ends_that_rely_on_each_other_wait_until_each_has_a_plan():
