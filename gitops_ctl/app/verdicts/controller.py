@@ -150,13 +150,15 @@ class VerdictController(ManagedController):
             return recheck_s if math.isinf(wait_s) else min(wait_s, recheck_s or math.inf)
         self._shared.require_leader()
         self._differs_since_s.pop(item, None)
-        with suppress(Conflict, NotFound):  # the watch brings the newer object
-            read = Precondition(entry.uid, entry.version)
-            patch = _build_patch(obj, encoded)
-            client = self._shared.client
+        read = Precondition(entry.uid, entry.version)
+        patch = _build_patch(obj, encoded)
+        client = self._shared.client
+        try:
             await patch_status(
                 client, resource.path(*key), read, patch, manager=FIELD_MANAGER_VERDICT, metadata_only=True
             )
+        except (Conflict, NotFound):
+            recheck_s = _RETRY_S  # the watch usually brings the newer object before that
         return recheck_s
 
     def add_verdict(self, kind: str, key: NamespacedName, version: str, patch: JsonObject) -> JsonObject:
