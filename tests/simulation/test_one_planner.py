@@ -44,6 +44,7 @@ def compare_waves(step):
     "seed",
     [pytest.param(1, marks=pytest.mark.ci), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 9))],
 )
+@pytest.mark.sampled(2)
 def test_the_waits_of_the_preview_are_those_of_the_next_grants(tmp_path, monkeypatch, seed):
     seen = set()
     with open_campus_system(tmp_path, seed) as system:

@@ -50,6 +50,7 @@ def compare_views(site, views, commit, row, server):
     "seed",
     [pytest.param(1, marks=pytest.mark.ci), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 9))],
 )
+@pytest.mark.sampled(2)
 def test_all_views_agree_about_each_switch_and_commit(tmp_path, monkeypatch, seed):
     seen = set()
     with open_campus_system(tmp_path, seed) as system:

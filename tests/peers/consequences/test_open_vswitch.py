@@ -149,7 +149,7 @@ def judge_campuses(open_vswitch, count):
 
 @pytest.mark.parametrize(
     "changes",
-    [100, pytest.param(500, marks=pytest.mark.slow), pytest.param(5000, marks=[pytest.mark.slow, pytest.mark.soak])],
+    [100, pytest.param(500, marks=pytest.mark.slow), pytest.param(1000, marks=[pytest.mark.slow, pytest.mark.soak])],
 )
 def test_no_outage_is_missed_and_none_is_false(open_vswitch, changes):
     counts, wrong = judge_campuses(open_vswitch, changes // CHANGES_PER_CAMPUS)

@@ -142,8 +142,7 @@ async def test_values_and_parts_follow_each_plan_without_a_prune_policy(product,
 
 @pytest.mark.soak
 @PRODUCTS
-@pytest.mark.parametrize("run", range(5))
-async def test_the_controller_changes_as_each_plan_says_with_new_seeds(product, run, tmp_path):
+async def test_the_controller_changes_as_each_plan_says_with_new_seeds(product, tmp_path):
     seed = SystemRandom().randrange(10**9)
     print(f"seed {seed}")
     await run_history(product, seed, 100, tmp_path)

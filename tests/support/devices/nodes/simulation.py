@@ -138,6 +138,7 @@ class IdentitySimulation(RolloutSimulation):
             source_secrets=lambda _: ("login",),
             may_have_apps=lambda _: False,
             devices=SimpleNamespace(cache={key: trim_device(self.stored(DEVICES, DEVICE))}),
+            packed_default=SimpleNamespace(cache={}),
             deployments=SimpleNamespace(cache={NamespacedName(*at): obj for at, obj in store.all(DEPLOYMENTS)}),
             find_fenced_leases=lambda _: [
                 NamespacedName(*at) for at, obj in store.all(LEASES) if trim_lease(obj).is_fenced

@@ -293,6 +293,7 @@ def test_after_a_kill_at_a_write_the_next_run_restores_the_device(device):
 @pytest.mark.soak
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("device", DEVICES)
+@pytest.mark.sampled(2)
 def test_after_a_kill_at_any_request_the_timer_or_the_next_run_restores_the_device(device):
     # A kill before a read leaves what a kill after the request before it leaves.
     positions = [

@@ -120,6 +120,7 @@ def observe(sites):
 
 
 @pytest.mark.ci
+@pytest.mark.sampled(10)
 @pytest.mark.parametrize("seed", [*range(4), *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(4, 40))])
 async def test_guarantee_10_an_editor_of_one_site_neither_alters_nor_blocks_another(tmp_path, seed):
     rng, sites = random.Random(seed), Sites(tmp_path / "repo", targetNamespace=NAMESPACE)

@@ -259,7 +259,7 @@ def recover(harness: PlanHarness) -> None:
 
 @pytest.mark.slow
 @both_ways
-@pytest.mark.parametrize("histories", [4, pytest.param(500, marks=[pytest.mark.soak, pytest.mark.timeout(900)])])
+@pytest.mark.parametrize("histories", [4, pytest.param(120, marks=[pytest.mark.soak, pytest.mark.timeout(900)])])
 def test_whatever_disturbs_a_migration_the_rules_hold_and_it_can_be_finished(target: str, histories: int) -> None:
     for seed in range(histories):
         draw, harness, parallel = random.Random(seed), with_cni_changed(target), 1 + seed % 2

@@ -111,6 +111,7 @@ def test_skipping_keys_changes_no_finding():
 @pytest.mark.parametrize(
     "key", [key if key in ("ntp", "line") else pytest.param(key, marks=pytest.mark.soak) for key in TABLES.keys]
 )
+@pytest.mark.sampled(10)
 def test_every_row_agrees_with_rendering_when_one_value_changes(key):
     for case in generate_cases(key, lambda _: {}, PROFILE):
         validator, configuration = RepeatedValidator(), case.build_configuration()

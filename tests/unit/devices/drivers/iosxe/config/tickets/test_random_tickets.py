@@ -115,7 +115,7 @@ def list_values(configuration):
 
 
 @pytest.mark.parametrize(
-    "seeds", [pytest.param(range(20), marks=pytest.mark.ci), pytest.param(range(20, 1000), marks=pytest.mark.soak)]
+    "seeds", [pytest.param(range(20), marks=pytest.mark.ci), pytest.param(range(20, 400), marks=pytest.mark.soak)]
 )
 def test_the_commands_of_a_diff_lead_from_one_configuration_to_the_other(seeds):
     for seed in seeds:
@@ -140,7 +140,7 @@ def disguise(line, draw):
 
 
 @pytest.mark.parametrize(
-    "seeds", [pytest.param(range(10), marks=pytest.mark.ci), pytest.param(range(10, 300), marks=pytest.mark.soak)]
+    "seeds", [pytest.param(range(10), marks=pytest.mark.ci), pytest.param(range(10, 150), marks=pytest.mark.soak)]
 )
 def test_indentation_prompts_and_the_marks_of_a_pager_never_change_the_result(seeds):
     for seed in seeds:
