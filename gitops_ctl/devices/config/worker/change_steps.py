@@ -19,6 +19,7 @@ from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
 from gitops_ctl.devices.yang.plan.reverse import list_overwritten, plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.plan.temporary import claim_temporary
+from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
 from gitops_ctl.devices.yang.plan.tree_planner import get_planning_rules
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
@@ -128,6 +129,10 @@ class PlanSteps(_StagedEdit):
     def list_removed(self) -> list[NodePath]:
         """Return the nodes that the write removes from the device."""
         return list(list_removed_paths(self._plan.edit))
+
+    def digest_result(self, key: bytes) -> str:
+        """Return the `digest_tree` of the planned read as the write is to leave it."""
+        return digest_tree(self._plan.edit.build_result(), key)
 
     def claim_temporary(self, pending: Ownership) -> Ownership:
         """Return a pending record with the entries that the write adds only for a while."""

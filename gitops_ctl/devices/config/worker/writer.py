@@ -70,6 +70,8 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import (
     fetch_write_step,
 )
+from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
@@ -190,10 +192,11 @@ class DeviceWriter:
         self._steps.pending_ownership = self._locked.pending_ownership
         guard.record_gaps()  # a recovery would not know them
 
-        may_cut_access = partial(self._may_cut_access, comparison)
-        return replace(
-            self._locked.change, check=guard.enforced, check_read_s=guard.read_s, may_cut_access=may_cut_access
-        )
+        change = replace(self._locked.change, may_cut_access=partial(self._may_cut_access, comparison))
+        if not running.mode.has_candidate:  # a candidate shows the result before running has it
+            planned_digest = await asyncio.to_thread(self._locked.steps.digest_result, self._mask_key)
+            change = replace(change, planned_digest=planned_digest)
+        return replace(change, check=guard.enforced, check_read_s=guard.read_s)
 
     async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
         may_save = await self._saves.may_save(session, whole)
@@ -277,7 +280,8 @@ class DeviceWriter:
             if not observation.mode.has_rollback_timer and not read_opt_in(store.status.grant, store.generation):
                 raise UndoImpossible("the device offers no confirmed commit, and no longer has allowUnconfirmedWrites")
             guard.record_gaps()
-            return await asyncio.to_thread(steps.prepare, observation.payload)
+            change = await asyncio.to_thread(steps.prepare, observation.payload)
+            return replace(change, planned_digest=undone.before_digest)
 
         self._steps.is_permitted = lambda: is_undo_due(store.status, store.generation)
         await self._device.verify_chassis()
@@ -358,6 +362,10 @@ class DeviceWriter:
     def _has_digest(self, digest: str, payload: Payload | None) -> bool:
         return self._device.driver.compute_digest(payload, self._mask_key) == digest
 
+    def _digest_content(self, payload: Payload | None) -> str:
+        tree = self._device.driver.parse(payload, SecretMask(self._mask_key), self._store.get_profile())
+        return digest_tree(tree, self._mask_key)
+
     def _build_context(self) -> TransactionContext:
         """Build the transaction's context. It is not kept, because that cycle would keep the YANG trees in memory."""
         device = self._device
@@ -387,6 +395,7 @@ class DeviceWriter:
             on_note=self._transcripts.transcript.add_note,
             read_group=read_group,
             may_save=self._may_save,
+            digest_content=self._digest_content,
         )
 
     @asynccontextmanager

@@ -76,6 +76,8 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     """The same of the edited candidate, and later of running with the edit."""
     rest_digest: str = ""
     """Keyed digest of what the filter leaves out of running, before the edit. With `after_digest` it covers all of it."""
+    planned_digest: str = ""
+    """That of the `PreparedChange`. It stands in for `after_digest` if the edit was not read back."""
     cause: TransactionReason | None = None
     """Why the change is being rolled back, or which CLI failure preceded the save."""
     detail: str = ""
@@ -243,6 +245,8 @@ class PreparedChange:
     """The device may drop a part of the edit, while its datastore shows it until the next device sync."""
     is_undone_in_stages: bool = False
     """The device cannot take the edit back at once, so a rollback first reverses its stages one by one."""
+    planned_digest: str = ""
+    """Keyed digest of the filtered running configuration as the edit is to leave it: of the read, or of its content."""
 
 
 Prepare = Callable[[RunningConfig], Awaitable[PreparedChange | None]]

@@ -140,7 +140,7 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
 
 
 async def _skip_save_if_changed(state: TransactionState, session: ConfigSession) -> None:
-    """Leave the save out, unless all of running is exactly as the write has left it.
+    """Leave the save out, unless all of running is exactly as the write has left it, or was to leave it.
 
     The device was not locked during the interruption, so someone may have begun a trial. The next comparison tells that
     from a form of the device's own, and makes up for the save.
@@ -151,7 +151,7 @@ async def _skip_save_if_changed(state: TransactionState, session: ConfigSession)
 
     rest_digest = await state.digest_rest(await state.read_all(session))
     running = await state.read(session)
-    is_untouched = running.digest == attempt.after_digest and attempt.rest_digest in ("", rest_digest)
+    is_untouched = attempt.rest_digest in ("", rest_digest) and await state.is_exactly_new(running)
     state.update(skips_save=not is_untouched)
 
 

@@ -338,6 +338,7 @@ class _Transaction:
                 running_locked=state.running_locked,
                 filter_digest=state.filter_digest,
                 before_digest=before.filtered.digest,
+                planned_digest=change.planned_digest,
                 check_s=compute_extension_s(change.check, before.took_s + change.check_read_s),
                 needs_sync=change.needs_sync,
             )

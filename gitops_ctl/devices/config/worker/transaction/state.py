@@ -82,6 +82,8 @@ class TransactionContext:
     """With `planned_from`: gets that whole read before anything is written."""
     may_save: Callable[[ConfigSession, Payload | None], Awaitable[bool]] | None = None
     """Is asked under the lock, before the edit, with all of running. A GitopsError counts as the session's."""
+    digest_content: Callable[[Payload | None], str] | None = None
+    """Digests a filtered read for a comparison with `planned_digest`. It is called in a thread."""
 
 
 class CallbackError(Exception):
@@ -345,6 +347,15 @@ class TransactionState:
             return True
         # The check cannot compare secrets, so it would take the old state for the result of a rotation.
         return not self.is_old(snapshot) and await self.check_applied(snapshot)
+
+    async def is_exactly_new(self, snapshot: DatastoreSnapshot) -> bool:
+        """Return True if a read shows the change and no other: it is as it was read back, or as it was planned."""
+        attempt = self.attempt
+        if snapshot.digest in (attempt.after_digest, attempt.planned_digest):
+            return True
+        if not attempt.planned_digest or self.context.digest_content is None:
+            return False
+        return await run_callback(partial(self.context.digest_content, snapshot.payload)) == attempt.planned_digest
 
     async def check_applied(self, snapshot: DatastoreSnapshot) -> bool:
         if self.is_applied is None:

@@ -58,9 +58,7 @@ def kill_at(rig, point):
     ],
 )
 def test_D15_after_a_kill_at_any_step_the_device_has_the_old_or_the_new_configuration(tmp_path, capabilities, away_s):
-    # Without a candidate, only the history tells an edit that was not read back from a trial.
-    switch = {"capabilities": capabilities, "history_sessions": 1 if capabilities is WRITABLE_RUNNING else None}
-    points, new = run_with_worker(tmp_path / "whole", write_undisturbed, **switch)
+    points, new = run_with_worker(tmp_path / "whole", write_undisturbed, capabilities=capabilities)
 
     async def scenario(rig, index):
         old = await prepare_change(rig)
@@ -87,7 +85,7 @@ def test_D15_after_a_kill_at_any_step_the_device_has_the_old_or_the_new_configur
     # A kill before a request leaves the same state as one after the request that precedes it.
     effects = ("edit-config", "commit", "config-ios-cli-rpc", "save-config", "iosxeconfigs", "leases", "lock", "unlock")
     results = {
-        run_with_worker(tmp_path / str(index), lambda rig, index=index: scenario(rig, index), **switch)
+        run_with_worker(tmp_path / str(index), lambda rig, index=index: scenario(rig, index), capabilities=capabilities)
         for index, point in enumerate(points)
         if point.removeprefix("after ") in effects
     }

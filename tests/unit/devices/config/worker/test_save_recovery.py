@@ -76,12 +76,27 @@ def test_a_recovery_that_confirms_does_not_save_a_later_trial(tmp_path, sessions
 
 @pytest.mark.ci
 @both_ways
-def test_a_write_that_nobody_has_read_back_is_saved_only_if_a_history_shows_no_trial(tmp_path, sessions):
+def test_a_write_that_nobody_has_read_back_is_saved_if_it_is_as_planned(tmp_path, sessions):
     async def scenario(rig):
         await die(rig, prepare_write, lambda points: "after edit-config" in points)
-        assert (await compare(rig), list_saved(rig)) == (("InSync", {10, 20, 98}) if sessions else (HELD, {10, 30, 98}))
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 98})
 
     run_with_worker(tmp_path, scenario, history_sessions=sessions, capabilities=WRITABLE_RUNNING)
+
+
+@pytest.mark.parametrize(
+    "trial",
+    [
+        pytest.param(("vlan 98", "name trial"), id="beside the edit"),
+        *(pytest.param(lines, id=name, marks=pytest.mark.ci) for name, lines in TRIALS.items()),
+    ],
+)
+def test_a_write_that_nobody_has_read_back_is_not_saved_with_a_later_trial(tmp_path, trial):
+    async def scenario(rig):
+        await die(rig, prepare_write, lambda points: "after edit-config" in points, after=trial)
+        assert (await compare(rig), list_saved(rig), has_saved_trial(rig)) == (HELD, {10, 30, 98}, False)
+
+    run_with_worker(tmp_path, scenario, history_sessions=None, capabilities=WRITABLE_RUNNING)
 
 
 @pytest.mark.slow
