@@ -34,9 +34,10 @@ def build_check_scope(paths: Sequence[str], *, changed: bool) -> CheckScope:
     listed = [_resolve_path(Path(name)) for name in _read_names_from_stdin()] if _STDIN in paths else []
     directories = [path for path in named if path.is_dir() and not path.is_symlink()]
     candidates = [*named, *listed] or [Path.cwd()]
-    root = find_repository_root(
+    top = find_repository_root(
         candidates[0] if candidates[0] in directories or not (named or listed) else candidates[0].parent
     )
+    root = top if is_root(top) else _find_project_root(top)
     inside = {path: _relative_path(root, path) for path in (*named, *listed)}
     # A list of changed files may include deleted ones, so a missing path is an error only if Git never had it.
     if unknown := list_unknown_paths(root, [path for path in inside if not os.path.lexists(path)]):
@@ -50,11 +51,25 @@ def build_check_scope(paths: Sequence[str], *, changed: bool) -> CheckScope:
     shown = files | list_changed_files(open_repository(root), root) if changed else files
     return CheckScope(
         root=root,
-        directories=tuple(dict.fromkeys(("", *read))) if files or not read else read,
+        directories=tuple(dict.fromkeys((_relative_path(root, top), *read))) if files or not read else read,
         excluded=frozenset(excluded),
         shown_files=frozenset(map(format_path, shown)),
         shown_directories=() if changed else (*read, *(name.encode("unicode_escape").decode() for name in read)),
     )
+
+
+def _find_project_root(directory: Path) -> Path:
+    """Return the Network as Code project around a directory that is in no repository, or else that directory.
+
+    Templates and resolved files name their paths from the directory that holds `data/`.
+    """
+    if (directory / "data").is_dir():
+        return directory
+    if directory.name == "data":
+        return directory.parent
+
+    here = Path.cwd()
+    return here if directory.is_relative_to(here) and any(here.glob("data/*.nac.y*ml")) else directory
 
 
 def open_repository(root: Path) -> "pygit2.Repository":

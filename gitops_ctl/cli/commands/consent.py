@@ -76,7 +76,10 @@ class _ConsentGroup(DefaultGroup):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         if args[0] not in self.commands and not ctx.resilient_parsing:  # `list` takes no argument
-            raise click.UsageError(f"No such command {args[0]!r}.", ctx)
+            message = f"No such command {args[0]!r}."
+            if args[0] == "switch":
+                raise Refused(message, code=ErrorCode.USAGE, hint="run `gitops-ctl consent kube-proxy`")
+            raise click.UsageError(message, ctx)
         return super().resolve_command(ctx, args)
 
 

@@ -1,5 +1,7 @@
 """Validate the documents of a whole repository, each in the context of the Sync that reads it."""
 
+import posixpath
+import shlex
 from collections.abc import Collection, Sequence
 
 from gitops_ctl.api.names import OWN_GROUPS
@@ -65,7 +67,11 @@ class PerSyncChecker:
             message = "the document has no namespace, and spec.targetNamespace of its Sync is not set"
             # Only a warning for a Sync without a path, which may read another repository.
             diagnostic = ObjectDiagnostic(
-                ErrorCode.RULE, message, "/metadata", "set one of the two", "error" if readers[-1] else "warning"
+                ErrorCode.RULE,
+                message,
+                "/metadata",
+                _build_namespace_hint(document),
+                "error" if readers[-1] else "warning",
             )
             problems.append(document.to_diagnostic(diagnostic))
         return problems
@@ -109,3 +115,14 @@ def warn_of_unchecked_rules(server_only: Collection[str]) -> list[Diagnostic]:
         return []
     message = f"checked only by the API server: {', '.join(sorted(server_only))}"
     return [Diagnostic(ErrorCode.LIBRARY_MISSING, message, "", severity="warning")]
+
+
+def _build_namespace_hint(document: Document) -> str:
+    from gitops_ctl.documents.nac.export import find_source  # noqa: PLC0415 - other documents need no resolver
+
+    source = find_source(document.file, document.tree, kinds=(document.id.kind,))
+    if source is None:
+        return "set one of the two"
+    directory = posixpath.dirname(document.file)
+    command = shlex.join(("gitops-ctl", "nac", "resolve", source or ".", "--write", directory or "."))
+    return f"run `{command} -n NAMESPACE` in the repository's root, or set spec.targetNamespace"
