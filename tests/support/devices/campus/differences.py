@@ -39,5 +39,9 @@ def is_harmless_in_any_order(now: dict[str, SwitchSettings], wanted: dict[str, S
 
 
 def list_newly_consented(old: dict[str, str], new: dict[str, str]) -> set[str]:
-    """Return the outages that the consents in `new` name, except those consents that `old` has too."""
-    return {name for switch, text in new.items() if text != old[switch] for name in text.partition(";")[0].split()}
+    """Return the outages that the consents in `new` name, except those consents that `old` has too.
+
+    One that was shown as a doubt is named too. Its name ends in `:unknown`.
+    """
+    texts = (text for switch, text in new.items() if text != old[switch])
+    return {name.removesuffix(":unknown") for text in texts for name in text.partition(";")[0].split()}
