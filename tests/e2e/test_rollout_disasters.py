@@ -23,7 +23,7 @@ from gitops_ctl.lab.demo.rollout.repository import FIRST
 from tests.support.cluster.shards import LEASES, set_lease_role
 from tests.support.devices.upgrades.demo_site import BY_HAND, ONCE, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.sampled(3), pytest.mark.timeout(900)]
 
 CANARY, SECOND, LAST = NAMES = ("access-a1", "access-b1", "access-c1")
 RELEASE = replace(

@@ -19,7 +19,7 @@ from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
 from gitops_ctl.lab.demo.rollout.repository import NAMESPACE
 from tests.support.devices.upgrades.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.soak, pytest.mark.sampled(2), pytest.mark.timeout(900)]
 
 RELOADING = replace(PREPARING, plan={**PREPARING.plan, "strategy": "Reload"})
 

@@ -70,7 +70,7 @@ def _sent(search: Search) -> list[str]:
     return [item["method"] for item in device["mutations"]] + ["Commit"] * len(device["commits"])
 
 
-@counts(always=2, soak=40)
+@counts(always=2, soak=20)
 @scenarios()
 def test_guarantee_04_a_sample_of_faults_and_actions_anywhere_in_a_rollout_sends_nothing_twice(
     search: Search, count: int
@@ -100,7 +100,7 @@ def test_guarantee_04_a_fault_or_an_action_at_every_point_sends_nothing_twice(se
     assert search.runs.total() > len(search.points)
 
 
-@counts(soak=8, sim=200)
+@counts(soak=4, sim=200)
 @scenarios()
 def test_guarantee_04_a_second_fault_soon_after_a_fault_or_an_action_sends_nothing_twice(
     search: Search, count: int

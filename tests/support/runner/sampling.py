@@ -1,4 +1,4 @@
-"""`--sample SEED` runs only `count` cases of each test with the mark `sampled(count)`. The seed selects them."""
+"""`--sample SEED` runs only `count` cases of each test or file with the mark `sampled(count)`. The seed selects them."""
 
 import random
 from collections import defaultdict
@@ -18,8 +18,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
     cases = defaultdict(list)
     for item in items:
-        if counts := [mark.args[0] for mark in item.iter_markers("sampled")]:
-            cases[item.nodeid.partition("[")[0], min(counts)].append(item)
+        if marks := [(mark.args[0], node.nodeid) for node, mark in item.iter_markers_with_node("sampled")]:
+            count, marked = min(marks)
+            cases[marked.partition("[")[0], count].append(item)
 
     left_out = set()
     for (name, count), group in cases.items():

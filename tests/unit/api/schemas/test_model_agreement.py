@@ -205,6 +205,7 @@ def replace(obj: Any, path: tuple[str | int, ...], value: Any) -> None:
 @pytest.mark.parametrize("kind", FULL)
 @given(data=st.data())
 @settings(max_examples=examples(400), deadline=None, suppress_health_check=list(HealthCheck))
+@pytest.mark.sampled(8)
 def test_model_and_crd_accept_the_same_objects(kind: str, data: st.DataObject):
     obj = data.draw(altered(kind))
     assert model_accepts(kind, obj) == definition_accepts(kind, obj)

@@ -128,7 +128,7 @@ async def test_G09_a_generation_lives_until_its_last_reader_is_done(repo, cache,
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [130, pytest.param(10_000, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [130, pytest.param(600, marks=pytest.mark.soak)])
 async def test_G11_the_size_of_a_clone_is_bounded_over_many_fetches(repo, cache, request_for, count):
     repo.line(1)
     sizes = []

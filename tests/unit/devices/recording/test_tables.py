@@ -26,8 +26,8 @@ TABLES = [
 
 
 @pytest.mark.parametrize(("driver", "key"), TABLES)
-async @pytest.mark.sampled(20)
-def test_the_rows_of_a_table_are_recorded_without_their_values(driver, key, tmp_path):
+@pytest.mark.sampled(20)
+async def test_the_rows_of_a_table_are_recorded_without_their_values(driver, key, tmp_path):
     cases = [
         case
         for case in generate_cases(key, lambda name: MEMBER if "member_interfaces" in name else {}, PROFILES[driver])

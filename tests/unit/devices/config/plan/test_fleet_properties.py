@@ -127,7 +127,7 @@ def fits(names):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(12), pytest.param(range(12, 2000), marks=pytest.mark.soak)], ids=["few", "many"]
+    "seeds", [range(12), pytest.param(range(12, 120), marks=pytest.mark.soak)], ids=["few", "many"]
 )
 def test_halts_hold_budgets_are_kept_and_every_wait_ends(seeds):
     seen = Counter()

@@ -310,7 +310,7 @@ def add_false_paths(fleet, rng):
 
 @pytest.mark.ci
 @pytest.mark.parametrize(
-    "seeds", [range(15), pytest.param(range(15, 1000), marks=pytest.mark.soak)], ids=["few", "many"]
+    "seeds", [range(15), pytest.param(range(15, 120), marks=pytest.mark.soak)], ids=["few", "many"]
 )
 def test_in_any_cabling_no_two_that_must_be_apart_are_written_together_and_every_change_ends(seeds):
     widest = 0

@@ -228,7 +228,10 @@ def test_an_entry_that_is_lost_around_an_unverified_value_is_sent_again_only_onc
         await rig.clock.sleep(1800)
         assert count_edits(rig) == edits + 2
 
-    add_behavior(rewrite=lambda native: drop(dropped[0])(native))
+    def rewrite(native):
+        drop(dropped[0])(native)
+
+    add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)
 
 

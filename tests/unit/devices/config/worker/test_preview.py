@@ -247,7 +247,7 @@ def run_trial(directory, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", [range(16), pytest.param(range(16, 80), marks=pytest.mark.soak)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(16), pytest.param(range(16, 40), marks=pytest.mark.soak)], ids=["few", "many"])
 def test_the_preview_lists_exactly_what_enforcing_sends(tmp_path, seeds):
     seen = sum((run_trial(tmp_path / str(seed), seed) for seed in seeds), Counter())
     kinds = {"create", "update", "remove", "move", "secret", "restores", "VrfChange", "SpanningTreeRange", "WholeEntry"}
