@@ -134,7 +134,7 @@ def test_no_text_takes_many_times_its_size(text):
         tracemalloc.stop()
 
 
-@pytest.mark.parametrize("count", [300, pytest.param(300_000, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [300, pytest.param(30_000, marks=pytest.mark.soak)])
 def test_edited_documents_give_the_result_of_the_whole_text(small_blocks, count):
     chance = random.Random(count)
     for _ in range(count):

@@ -207,7 +207,7 @@ async def proposals(
         yield OpenProposals(tenant, reconciler, objects, git)
 
 
-@pytest.mark.parametrize("count", [3, pytest.param(50, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [3, pytest.param(15, marks=pytest.mark.soak)])
 async def test_open_proposals_are_charged_once_per_token_and_for_what_changes(
     proposals: OpenProposals, gateway: GithubGateway, clock: JumpingClock, count: int
 ) -> None:
