@@ -96,6 +96,20 @@ def is_released_by(config: JsonObject, commits: Collection[str]) -> bool:
     return any(commit in commits for commit in (grant.released_by, *(item.released_by for item in grant.commits or ())))
 
 
+def find_obstacle(live: LiveConfig) -> str:
+    """Return what the grant says that Git's spec waits for, or "" if it names no window and nothing for a person.
+
+    For a device that the worker found blocked, that is the worker's reason, such as `DeviceUnreachable`. A switch that
+    is off then has the same reason with and without a waiting commit.
+    """
+    grant = live.grant
+    if grant.wait_reason:
+        return grant.wait_reason
+    if grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result == "Blocked":
+        return live.outcome.reason or grant.reason
+    return grant.reason if needs_attention(grant.reason) else ""
+
+
 def assess_progress(
     config: JsonObject, *, commits: Collection[str], later: Collection[str] = (), keeps_spec: bool = False
 ) -> ConfigProgress:
@@ -273,7 +287,10 @@ def _assess_current_spec(live: LiveConfig) -> _Finding:
     phase = live.status.phase if is_present(ready) else None
     if live.spec.drift_policy == "pause":
         return _quote_grant(CommitStage.PAUSED, grant)
-    if live.is_enforced and is_present(live.outcome) and grant.reason not in UNDO_REASONS:
+
+    # `Blocked` is a wait and no result, so it gives way to another obstacle that the grant names.
+    is_overruled = live.outcome.result == "Blocked" and find_obstacle(live) not in ("", live.outcome.reason)
+    if live.is_enforced and is_present(live.outcome) and not is_overruled and grant.reason not in UNDO_REASONS:
         return _assess_outcome(live, ready, phase)
     if needs_attention(grant.reason) or grant.reason in UNDO_REASONS:
         return _assess_warning(live, grant)

@@ -21,7 +21,7 @@ from gitops_ctl.core.next_step import NextStep, build_checkout_step
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.next_steps import DeviceSteps
-from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedReason
+from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedReason, find_obstacle
 from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, OVERDUE_AFTER_S
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
@@ -154,11 +154,9 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     ready = view_as(ConditionEntry, get_ready_condition(live.json))
     reason = grant.reason
     is_reconciling = is_true(get_json(live.status), "Reconciling")
-    if grant.wait_reason:
-        readiness = "False" if needs_attention(grant.wait_reason) else "Unknown"
-        return DeviceVerdict(readiness, grant.wait_reason, grant.message, grant.since or "")
-    if needs_attention(reason):
-        return _describe_obstacle(live)
+    if obstacle := find_obstacle(live):
+        readiness = "False" if needs_attention(grant.wait_reason or reason) else "Unknown"
+        return DeviceVerdict(readiness, obstacle, grant.message.removeprefix(f"{obstacle}: "), grant.since or "")
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
     by_worker = DeviceVerdict(readiness, ready.reason, ready.message, ready.last_transition_time)
     if reason == GrantReason.PLAN_PENDING and ready.status == "False" and not is_reconciling:
@@ -188,17 +186,6 @@ def _assess_worker(live: LiveConfig, by_worker: DeviceVerdict, *, is_reconciling
         return DeviceVerdict("Unknown", ConfigReason.PROGRESSING.value, _BEING_WRITTEN, live.grant.since or "")
     # A device that is lost in its write keeps others waiting for minutes, so that is a failure at once.
     return by_worker if by_worker.reason == TransactionReason.MANAGEMENT_LOST else replace(by_worker, ready="Unknown")
-
-
-def _describe_obstacle(live: LiveConfig) -> DeviceVerdict:
-    """Return the grant's reason, or the worker's if it found the device blocked, such as `DeviceUnreachable`.
-
-    A switch that is off then has the same reason and message with and without a waiting commit.
-    """
-    grant = live.grant
-    is_blocked = grant.reason == GrantReason.DEVICE_BLOCKED and live.outcome.result == "Blocked"
-    reason = live.outcome.reason if is_blocked and live.outcome.reason else grant.reason
-    return DeviceVerdict("False", reason, grant.message.removeprefix(f"{reason}: "), grant.since or "")
 
 
 def _doubt_success(live: LiveConfig, verdict: DeviceVerdict, now: datetime | None, source: JsonObject) -> DeviceVerdict:

@@ -83,6 +83,7 @@ class WaitsStory:
             yield from earlier
             earlier = steps
         yield from earlier
+        yield from self._resume_outside_window()
         yield from self._fail()
 
     def _change_budget(self) -> Iterator[StoryStep]:
@@ -117,6 +118,18 @@ class WaitsStory:
         yield self._commit("off", name, *self._pick())
         switch.set_power(is_on=True)
         self.site.system.wait(_NEXT_COMPARISON_S + _SETTLE_S)
+
+    def _resume_outside_window(self) -> Iterator[StoryStep]:
+        """A commit waits for a pause alone, and then for a window alone. In a seed's order, either may stay hidden."""
+        self.site.run("pause", "core")
+        yield self._commit("pause", "core")
+        self._edit_sync(windows=_LEAP_DAY)
+        step = self._commit("window", "access-1")
+        self.site.run("resume", "core", "--yes")
+        self.site.system.wait(_SETTLE_S)
+        yield step
+        self._edit_sync(windows=[])
+        yield self._commit("window opens", "access-1")
 
     def _fail(self) -> Iterator[StoryStep]:
         """A switch that loses its uplink rolls back. A pause keeps another switch for the halt."""

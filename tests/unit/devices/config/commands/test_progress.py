@@ -5,6 +5,7 @@ import yaml
 
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.progress import assess_progress, list_commits
+from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import open_checkout
 from tests.support.api.documents import a_condition
@@ -210,3 +211,27 @@ def test_a_repair_after_the_commit_is_named_with_its_time(trigger):
     config = build(outcome=an_outcome("Applied"), history=[write("Applied", trigger=trigger), write("Applied")])
     progress = assess_progress(config, commits={COMMIT})
     assert (progress.stage, MOMENT in progress.message) == (CommitStage.APPLIED, trigger == "Drift")
+
+
+@pytest.mark.parametrize(
+    ("grant", "wait", "stage", "reason"),
+    [
+        ("Waiting Superseded", "WindowClosed", CommitStage.WAITING, "WindowClosed"),
+        ("Waiting Superseded", "WritesPaused", CommitStage.BLOCKED, "WritesPaused"),
+        ("Waiting Conflict", None, CommitStage.BLOCKED, "Conflict"),
+        ("Waiting DeviceBlocked", None, CommitStage.BLOCKED, "DeviceUnreachable"),
+    ],
+)
+def test_a_commit_for_an_unreachable_device_waits_for_what_the_verdict_names(grant, wait, stage, reason):
+    config = build(grant, terms={"waitReason": wait}, outcome=write("Blocked", reason="DeviceUnreachable"))
+
+    progress = assess_progress(config, commits=[COMMIT])
+
+    assert (progress.stage, progress.reason) == (stage, reason)
+    assert judge_device(config, now=None).reason == reason
+
+
+def test_a_closed_window_does_not_hide_a_rollback():
+    config = build("Waiting Superseded", terms={"waitReason": "WindowClosed"}, outcome=LOST)
+
+    assert assess_progress(config, commits=[COMMIT]).stage is CommitStage.ROLLED_BACK
