@@ -238,12 +238,13 @@ class NetworkJudge:
         fallback: str,
     ) -> NetworkJudgement:
         store = self._files.store
+        void_consents = {name: status.void_consent for name, status in statuses.items()}
         question = NetworkQuestion(
             commit=commit,
             versions=versions,
             statuses=statuses,
             choose_base=lambda base: base if is_in_history(store, base, history) else fallback or base,
-            is_signed=lambda version, consent: consent != statuses[version.name].void_consent,
+            is_signed=lambda version, consent: consent != void_consents.get(version.name),
             ignores_window=lambda version: has_window_consent(self._files.read_object(version)),
             read_cabling=lambda: self._cabling,
             with_risks=True,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from msgspec import structs
 
-from gitops_ctl.api.names import ANNOTATION_RENAMED_FROM
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_RENAMED_FROM
 from gitops_ctl.api.write_holds import SyncHolds, get_owning_sync
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
@@ -60,8 +60,10 @@ class SyncLimits:
 def read_live_status(config: JsonObject) -> SwitchStatus:
     """Return the status of a live configuration, without what its Sync adds."""
     state = read_state(config)
-    is_held = state.grant is not None and bool(state.grant.outage_commits)
-    return structs.replace(read_status(state), void_consent=get_consent(config) if is_held else "")
+    # A switch may be held for the outage of another. To write its valid consent anew would make a revert conflict.
+    due = state.grant.due_consents if state.grant else None
+    is_asked = any(consent.annotation == ANNOTATION_ALLOW_OUTAGE for consent in due or ())
+    return structs.replace(read_status(state), void_consent=get_consent(config) if is_asked else None)
 
 
 async def fetch_statuses(

@@ -187,6 +187,25 @@ class NetworkFiles(SwitchVersions):
         present = self.find_version(base, edit.new, tree=self.find_tree(commit))
         return present is None or self.may_worsen(ConfigWrite(present, edit.new))
 
+    def list_same_change(
+        self, versions: Sequence[ConfigVersion], *, commits: Iterable[str], newest: str
+    ) -> Iterator[ConfigWrite]:
+        paths = {path for commit in commits for path in self._list_changed_paths(commit)}
+        tree = self.find_tree(newest)
+        for version in versions:
+            if version.path not in paths:
+                continue
+            before = self.find_version(self.store.links(newest).parents[0], version, tree=tree)
+            after = self.find_version(newest, version, tree=tree)
+            if before and after and not self.compare(ConfigWrite(after, version)).changes_spec:
+                yield ConfigWrite(before, version)
+
+    def _list_changed_paths(self, commit: str) -> list[str]:
+        links = self.store.links(commit)
+        if not links.parents or not self.store.contains(links.parents[0]):
+            return []
+        return [change.path for change in diff_trees(self.store, self.find_tree(links.parents[0]), links.tree)]
+
     def is_return(self, write: ConfigWrite, written: Sequence[str]) -> bool:
         if not written or not self.store.contains(written[0]):
             return False

@@ -42,7 +42,6 @@ class _BehindConfig(NamedTuple):
     status: SwitchStatus
     commit: str
     is_enforced: bool
-    is_consent_signed: bool
     has_window_consent: bool
     void_reason: str
 
@@ -53,6 +52,7 @@ class _Inputs:
 
     commit: str
     versions: frozenset[ConfigVersion]
+    consenting: frozenset[ConfigVersion]
     behind: frozenset[_BehindConfig]
     samples: Mapping[str, DeviceSample]
     graph: str
@@ -121,6 +121,7 @@ class OutageGuard:
             inputs = _Inputs(
                 commit=revision.commit,
                 versions=frozenset(_get_version(*member) for member in members),
+                consenting=frozenset(_get_version(config, own) for config, own in members if own.has_outage_consent),
                 behind=frozenset(_describe_behind(fleet, *member) for member in behind),
                 samples={
                     key.name: item.sample.drop_stale(fleet.now)
@@ -155,7 +156,7 @@ class OutageGuard:
                 commit=revision.commit,
                 versions=sorted(inputs.versions),
                 statuses={item.version.name: item.status for item in inputs.behind},
-                is_signed=lambda version, _consent: behind[version].is_consent_signed,
+                is_signed=lambda version, _consent: version in inputs.consenting,
                 # The clone ends at the trust root, which can be moved.
                 choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
                 ignores_window=lambda version: behind[version].has_window_consent,
@@ -225,7 +226,6 @@ def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredC
         status=status,
         commit=declared.commit or "",
         is_enforced=declared.drift_policy == "revert",
-        is_consent_signed=declared.has_outage_consent,
         has_window_consent=declared.has_window_consent,
         void_reason=declared.void_consents.get(OUTAGE, ""),
     )

@@ -199,6 +199,33 @@ class _SpecHistory:
         base = self._choose_base(self._question.statuses[version.name].base)
         return self._files.list_edits(version, base=base, commit=self._question.commit)
 
+    def list_accepted(self, version: ConfigVersion) -> set[str]:
+        """Return the outages that switches have consented to which already got the change that `version` waits for.
+
+        Half of a change can move the cause of an outage to a switch whose file needed no consent. For example, once a
+        VLAN is gone from its desks' switch, the deletion of their gateway is to blame. Only a consent that was given for
+        this spec counts: with its commit, or later.
+        """
+        if self._question.statuses[version.name].void_consent is not None:
+            return set()  # the controller has counted them, and still asks for a consent
+        edits = list(self.list_edits(version))
+        harmful = [edit.commit for edit in edits if edit.may_worsen]
+        if not harmful:
+            return set()
+
+        accepted: set[str] = set()
+        for old, new in self._files.list_same_change(self._written, commits=harmful, newest=edits[0].commit):
+            config = self._files.read_object(new)
+            is_signed = self._question.is_signed(new, get_consent(config))
+            accepted |= read_terms(self._files.read_object(old), config, is_signed=is_signed).consented
+        return accepted
+
+    @cached_property
+    def _written(self) -> list[ConfigVersion]:
+        """The versions whose spec is on their device."""
+        present = ((self.find_present(version), version) for version in self._question.versions)
+        return [new for old, new in present if old and not self._files.compare(ConfigWrite(old, new)).changes_spec]
+
 
 def _build_due_writes(
     files: SwitchVersions,
@@ -234,6 +261,7 @@ def _build_due_writes(
         cabling=question.read_cabling(),
         list_commits=lambda device: [edit.commit for edit in list_edits(device)],
         list_harmful_commits=lambda device: [edit.commit for edit in list_edits(device) if edit.may_worsen],
+        list_accepted=cache(lambda device: set.intersection(*map(history.list_accepted, by_device[device]))),
     )
 
 

@@ -17,7 +17,8 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
         obstacle: why no spec is written until somebody acts, such as a pause.
         delay: the same for a cause that may pass by itself, such as a lock or an upgrade.
         closed_window: why its window is closed.
-        void_consent: a consent to outages with which the controller still holds it. The manager knows that from Git.
+        void_consent: if the controller asks it for a consent to outages, the one that it has, or "". The manager knows
+            that from Git.
     """
 
     base: str
@@ -25,7 +26,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     obstacle: str = ""
     delay: str = ""
     closed_window: str = ""
-    void_consent: str = ""
+    void_consent: str | None = None
     written: tuple[str, ...] = ()
 
 

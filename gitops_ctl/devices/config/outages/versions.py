@@ -76,6 +76,15 @@ class SwitchVersions(ABC):
         """Return True if a write brings back the data from before the last one. `written` is as in `SwitchStatus`."""
         return False
 
+    def list_same_change(
+        self, versions: Sequence[ConfigVersion], *, commits: Iterable[str], newest: str
+    ) -> Iterable[ConfigWrite]:
+        """Return the versions whose file one of `commits` changed, and whose spec has not changed after `newest`.
+
+        Each comes with the version from before `newest`.
+        """
+        return ()
+
     def may_worsen(self, write: ConfigWrite) -> bool:
         """Return False if a write can make nothing worse, whatever the rest of the network is like."""
         return self.compare(write).may_worsen

@@ -15,7 +15,12 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.state import FleetState
 
-_WAITS_FOR_CONSENT: Final = (GrantReason.CONSENT_REQUIRED, GrantReason.WINDOW_CLOSED, GrantReason.SUPERSEDED)
+_WAITS_FOR_CONSENT: Final = (
+    GrantReason.CONSENT_REQUIRED,
+    GrantReason.HELD_REPAIR,
+    GrantReason.WINDOW_CLOSED,
+    GrantReason.SUPERSEDED,
+)
 
 
 def list_missing_types(config: ConfigState, declaration: DeclaredConfig) -> list[ConsentType]:

@@ -9,7 +9,13 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from gitops_ctl.devices.config.outages.consent import WriteTerms, group_by_culprit, select_unconsented
+from gitops_ctl.devices.config.outages.consent import (
+    WriteTerms,
+    group_by_culprit,
+    is_covered,
+    list_culprits,
+    select_unconsented,
+)
 from gitops_ctl.devices.consequences.analysis import find_outages
 from gitops_ctl.devices.consequences.cabling import NetworkCabling
 from gitops_ctl.devices.consequences.model import Consequence
@@ -31,6 +37,7 @@ class DueWrites:
         terms: of those whose write may make something worse.
         list_commits: returns the commits that a device lacks.
         list_harmful_commits: returns those of them that may make something worse.
+        list_accepted: returns the outages named by the consents of the switches that have those commits already.
         known_outages: the results of `find_outages` so far, by the written devices.
     """
 
@@ -45,6 +52,7 @@ class DueWrites:
     cabling: NetworkCabling
     list_commits: Callable[[str], Collection[str]]
     list_harmful_commits: Callable[[str], Collection[str]]
+    list_accepted: Callable[[str], Collection[str]] = lambda _device: ()
     known_outages: dict[frozenset[str], list[Consequence]] = field(default_factory=dict)
 
     @property
@@ -65,7 +73,11 @@ class DueWrites:
         terms = {device: own for device, own in self.terms.items() if device in written}
         if not any(own.is_guarded for own in terms.values()):
             return []
-        return select_unconsented(self.find_outages(written), terms)
+        return [
+            item
+            for item in select_unconsented(self.find_outages(written), terms)
+            if not all(is_covered(item, self.list_accepted(device)) for device in list_culprits(item, terms))
+        ]
 
 
 class CommitHold(NamedTuple):

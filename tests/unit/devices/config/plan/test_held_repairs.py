@@ -27,6 +27,13 @@ def test_the_slot_of_a_repair_counts_in_the_budget_and_permits_no_write_of_the_h
     assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
 
 
+def test_the_consent_stays_due_during_a_repair():
+    fleet = build_held("a")
+    fleet.outages = {key("a"): OutageHold("an outage", (FIRST,), "b:vlan-10")}
+    assert fleet.reconcile() == ["HeldRepair"]
+    assert [consent.value for consent in fleet.grant("a").due_consents] == ["b:vlan-10"]
+
+
 def test_a_closed_window_keeps_a_held_device_from_its_repair():
     fleet = build_held("a")
     fleet.windows = {key("a"): WriteWindow("it opens on Saturday")}
