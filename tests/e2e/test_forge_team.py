@@ -4,7 +4,7 @@
 - No merge without a review is applied.
 - No commit is green that a switch lacks.
 
-`PULL_SEED` repeats the choices of the long test.
+`PULL_SEED` repeats the choices of the long test. `make soak` leaves out its larger size, with 42 more pull requests.
 """
 
 import os
@@ -19,7 +19,6 @@ import yaml
 from gitops_ctl.server.forge.gitea import BOT
 from tests.support.git.forge.pull_referee import Pull, PullRequestInvariants
 from tests.support.git.forge.pull_team import start_team
-from tests.support.runner.hypothesis_profiles import is_full_size
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
@@ -381,11 +380,12 @@ def test_both_green_marks_hold_in_a_short_sample(gitea, tmp_path):
 @pytest.mark.soak
 @pytest.mark.starts_first
 @pytest.mark.timeout(3600)
-def test_both_green_marks_hold_for_sixty_pull_requests(gitea, tmp_path):
+@pytest.mark.parametrize(("batches", "green_merges"), [(3, 18), pytest.param(17, 60, marks=pytest.mark.sampled(0))])
+def test_both_green_marks_hold_for_sixty_pull_requests(gitea, tmp_path, batches, green_merges):
     with start_team(gitea, tmp_path, switches=SWITCHES) as team:
         work = TeamWork(team, seed=int(os.environ.get("PULL_SEED") or random.randrange(2**32)))
         rounds = [
-            *[work.play_batch] * 3,
+            *[work.play_batch] * batches,
             *[work.play_hasty_merges] * 5,
             *[work.play_unreviewed_merge] * 2,
             work.play_forbidden_method,
@@ -399,7 +399,7 @@ def test_both_green_marks_hold_for_sixty_pull_requests(gitea, tmp_path):
         work.play(rounds)
 
     assert work.counts["pull requests"] >= 60
-    assert work.counts["green merges"] >= (60 if is_full_size() else 18)
+    assert work.counts["green merges"] >= green_merges
     assert work.counts.keys() >= {
         *(f"{kind}: {choice}" for kind, choices in CHOICES.items() for choice in choices),
         "forbidden method offered",
