@@ -87,6 +87,14 @@ def select_cut_off(before, after):
     }
 
 
+def select_isolated(earlier, before, after):
+    """Return the hosts of a VLAN without any gateway that their switch deletes. They lose only each other."""
+    routed = {host.vlan for host, arrivals in earlier.items() if arrivals.at_gateway}
+    listed = ((name, switch.vlans) for name, switch in before.switches.items() if switch.vlans is not None)
+    deleted = {(name, vlan) for name, vlans in listed for vlan in vlans - after.switches[name].vlans - routed}
+    return {host for host in earlier if (host.device, host.vlan) in deleted}
+
+
 def is_on_trunk(campus, host):
     return host.port != OWN_PORT and bool(campus.switches[host.device].ports[host.port].tagged)
 
@@ -99,7 +107,8 @@ def is_warned(campus, host, found):
 def judge_change(open_vswitch, before, after):
     """Return the hosts and the consequences of one change, by verdict."""
     arrivals = FrameJudge(open_vswitch, after).follow_hosts()
-    cut_off = select_cut_off(FrameJudge(open_vswitch, before).follow_hosts(), arrivals)
+    earlier = FrameJudge(open_vswitch, before).follow_hosts()
+    cut_off = select_cut_off(earlier, arrivals)
     # The worker has read each switch, so it reached even one without a gateway, for as long as that has its address.
     unaddressed = (name for name, switch in after.switches.items() if MANAGEMENT not in switch.svis - switch.shut_svis)
     cut_off |= {Host(name, OWN_PORT, MANAGEMENT) for name in unaddressed}
@@ -107,6 +116,7 @@ def judge_change(open_vswitch, before, after):
     found = ask_model(before, after)
     outages = [item for item in found if item.level is Level.OUTAGE]
     named = set(list_hosts(outages))
+    cut_off |= named & select_isolated(earlier, before, after)
 
     # Who is behind a switch that nobody manages is not known. Its VLAN must be named on a switch above it.
     behind = {host for host in cut_off if host.device in before.unmanaged}

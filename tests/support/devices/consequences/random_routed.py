@@ -256,8 +256,13 @@ def add_route(campus, random):
     next_hop = random.choice(("Null0", campus.get_peer(port).address.ip))
     prefix = _pick_prefix(campus, random)
     routes = campus.switches[name].routes
-    if all(route[:2] != (prefix, next_hop) for route in routes):
-        routes.append((prefix, next_hop, random.choice((2, 2, 200))))
+    if any(route[:2] == (prefix, next_hop) for route in routes):
+        return
+
+    # FRR refuses a blackhole beside another next hop of the same distance.
+    distance = random.choice((2, 2, 200))
+    if not any((route[0], route[2]) == (prefix, distance) and "Null0" in (route[1], next_hop) for route in routes):
+        routes.append((prefix, next_hop, distance))
 
 
 def edit_ospf_link(campus, random):
