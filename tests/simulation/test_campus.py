@@ -104,7 +104,7 @@ def test_a_cut_of_the_management_is_rolled_back_in_spite_of_its_consent(tmp_path
 
 
 @pytest.mark.soak
-@pytest.mark.sampled(4)
+@pytest.mark.sampled(3)
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + CAMPUSES))

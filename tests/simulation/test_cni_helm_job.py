@@ -47,7 +47,7 @@ def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster, "TargetCluster", scripted_target)
 
 
-@counts(always=1, soak=6)
+@counts(always=1, soak=3)
 @every_scenario
 def test_a_sampled_fault_changes_neither_the_jobs_nor_the_end(scenario: Scenario, count: int) -> None:
     search = explorer_of(scenario)

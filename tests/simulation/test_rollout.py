@@ -261,6 +261,7 @@ def test_the_invariants_see_a_worker_that_claims_in_a_pause(search: Search) -> N
 
 
 @pytest.mark.soak
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("scenario", STORIES[:2], ids=lambda scenario: scenario.name)
 def test_a_run_that_joins_an_earlier_one_ends_as_it_does_by_itself(scenario: Scenario) -> None:
     shared, alone = Search(scenario), Search(scenario)

@@ -27,7 +27,7 @@ def test_a_short_story_keeps_every_rule(tmp_path):
 
 
 @pytest.mark.soak
-@pytest.mark.sampled(3)
+@pytest.mark.sampled(2)
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 20))

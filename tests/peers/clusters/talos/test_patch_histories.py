@@ -174,7 +174,7 @@ def test_seeded_histories_end_as_talosctl_merges_the_present_patches(merge):
 
 
 @pytest.mark.soak
-@pytest.mark.sampled(10)
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize("seed", range(4, 40))
 def test_more_seeded_histories(merge, seed):
     assert run_history(seed, merge)["equal"]

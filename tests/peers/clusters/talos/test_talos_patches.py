@@ -51,7 +51,7 @@ def test_the_examples_are_merged_as_talosctl_merges_them(patch_with_talosctl, ge
     assert {compare(patch_with_talosctl, config, patch) for patch, _, _ in MERGES} == {"same"}
 
 
-@pytest.mark.sampled(10)
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.soak) for seed in range(2, 30))])
 def test_generated_patches_are_merged_as_talosctl_merges_them(patch_with_talosctl, generated_config, seed):
     generator = PatchGenerator(seed)

@@ -153,7 +153,13 @@ class PullTeam:
     def merge(self, member: Member, number: int, method: str = "merge") -> str:
         """Press the merge button once Gitea offers it, and return the new commit."""
         path = f"/pulls/{number}"
-        wait_for(lambda: self.repo.api("POST", f"{path}/merge", {"Do": method}, user=member.login).status, 200)
+
+        def press() -> int:
+            # Gitea can leave a pull request in "checking" after a push, until somebody looks at it.
+            self.call(member, "GET", path)
+            return self.repo.api("POST", f"{path}/merge", {"Do": method}, user=member.login).status
+
+        wait_for(press, 200)
         return str(self.call(member, "GET", path)["merge_commit_sha"])
 
     def get_status(self, commit: str, name: str) -> tuple[str, str]:
