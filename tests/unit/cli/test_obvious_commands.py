@@ -97,7 +97,7 @@ def test_with_review_on_plan_proposes_nothing_and_approve_leads_to_the_review(ne
         ("restore sw1 --to '2026-03-01 14:30'", ["nac restore sw1 --to '2026-03-01 14:30'"]),
         ("restore", ["nac restore DEVICE --to WHEN"]),
         ("restore missing.age", ["restore --help"]),
-        ("approve", ["review approve", "upgrade --approve"]),
+        ("approve", ["review approve", "upgrade --approve", "rollout approve FILE"]),
         ("rollout approve missing.yaml", ["rollout approve --help"]),
         ("rollout approve missing planHash=x", ["rollout approve --help"]),
         ("rollback", ["commit"]),
