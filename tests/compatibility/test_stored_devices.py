@@ -4,6 +4,7 @@ The numbers are VLANs on the switch, and VRFs on the router. That worker found 9
 secret. It repaired a change by hand to 10. The second generation replaces 20 with 30 (see README.md).
 """
 
+import re
 from unittest.mock import patch
 
 import pytest
@@ -29,9 +30,10 @@ OLD, NEW = [10, 20, 99], [10, 30, 99]
 both_kinds = pytest.mark.parametrize("kind", [SWITCH, ROUTER])
 
 
-def run_from(kind, step, directory, scenario, *, away_s=1):
+def run_from(kind, step, directory, scenario, *, away_s=1, edit_running=str):
     """Run a scenario with a worker that starts on a recorded volume, cluster and device."""
     stored = read_json(STATE / f"{kind}-{step}.json")
+    stored["running"] = edit_running(stored["running"])
     extract_archive(STATE / f"{kind}-{step}.tar.gz", directory)
 
     async def resume(rig):
@@ -154,6 +156,17 @@ def test_a_write_ends_and_a_removal_from_git_removes_what_the_release_owned(
         assert list_numbers(rig) == [99]
 
     run_from(kind, step, tmp_path, scenario, away_s=away_s)
+
+
+def test_a_vlan_removed_by_hand_meanwhile_is_told_from_the_one_that_the_write_removes(tmp_path):
+    async def scenario(rig):
+        status = await rig.wait_for_reason("UnsavedChangeByHand", within_s=200)
+        assert [change.split(" (")[0] for change in status["byHand"]["unsaved"]] == ["no vlan vlan-list 99"]
+
+    def remove_vlan(running):
+        return re.sub(r"<vlan-list[^>]*><id>99</id>.*?</vlan-list>", "", running)
+
+    run_from(SWITCH, "Saving", tmp_path, scenario, edit_running=remove_vlan)
 
 
 @both_kinds

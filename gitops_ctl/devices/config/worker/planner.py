@@ -55,7 +55,13 @@ from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_reference
 from gitops_ctl.devices.yang.plan.community_claims import claim_communities, select_former_claims
 from gitops_ctl.devices.yang.plan.diff import settle_ownership
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan
-from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, encode_ownership, release_keys
+from gitops_ctl.devices.yang.plan.ownership import (
+    NodePath,
+    Ownership,
+    encode_ownership,
+    list_removable_paths,
+    release_keys,
+)
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
 from gitops_ctl.devices.yang.plan.removals import (
     add_claims,
@@ -392,6 +398,10 @@ class ConfigPlanner:
             found = await self._run(lambda: list_undeclared(paths, self._render(), self._profile, keys, foreign))
             self._memo.undeclared.keep(inputs, found)
         return found
+
+    async def list_dropped(self) -> list[NodePath]:
+        """Return the nodes that are still owned, and that the spec no longer has."""
+        return await self.list_undeclared(list(list_removable_paths(self._read_ownership())))
 
     async def hash_spec(self) -> str:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""

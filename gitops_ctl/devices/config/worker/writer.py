@@ -16,6 +16,7 @@ import msgspec
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY, RETRY_FOR_SECRET
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -327,6 +328,9 @@ class DeviceWriter:
         if not attempt.rest_digest and self._saves.recorder is not None:
             # A record of 0.6.0 covers only the written sections, so the next comparison asks the history.
             attempt = msgspec.structs.replace(attempt, skips_save=True)
+            if self._saves.planner is not None:  # nor does it say what the write removes
+                with self._store.suppress(GitopsError, action="find what the write removes"):
+                    self._saves.note_removals(await self._saves.planner.list_dropped())
 
         context = self._build_context()
         async with self._watch_transaction():

@@ -199,6 +199,16 @@ def list_tag_records(observed: ConfigNode, owned: Ownership) -> Iterator[tuple[s
             yield tag, record
 
 
+def list_removable_paths(ownership: Ownership, path: NodePath = ()) -> Iterator[NodePath]:
+    """Yield the owned entries and leaves that a write removes as a whole once they leave the data."""
+    for owned_id, record in ownership.children.items():
+        node_id = tuple(owned_id.split("\t"))
+        is_container = len(node_id) == 1 and record.children and not record.atomic
+        if not (record.keep or is_container):
+            yield (*path, node_id)
+        yield from list_removable_paths(record, (*path, node_id))
+
+
 def hash_content(node: ConfigNode) -> str:
     """Return a short hash of a leaf's value, or of the settings below a node, without secrets and defaults below it."""
     if node.schema.kind == "leaf":
