@@ -181,7 +181,7 @@ async def test_a_sync_lists_health_and_drift_and_its_diff_shows_no_secret_value(
     assert await system.demo.client.get(resources.CONFIG_MAP.path("campus", "site")) == before
 
 
-async def test_the_device_table_sorts_and_filters_and_only_a_healthy_switch_is_green(system: System) -> None:
+async def test_the_device_table_sorts_and_filters_and_has_the_readiness_of_status(system: System) -> None:
     browser = system.browser
     await browser.open(f"{system.address}devices")
     await check_page(browser, "devices")
@@ -191,7 +191,8 @@ async def test_the_device_table_sorts_and_filters_and_only_a_healthy_switch_is_g
         ("access-a1", "InSync", "yes", "17.12"),
         ("access-c1", "InSync", "yes", "17.15"),
     ]
-    assert await browser.read_texts("#devices .True") == ["InSync"] * 2
+    # Drift under `report` leaves a switch ready.
+    assert await browser.read_texts("#devices .True") == ["DriftDetected", "InSync", "InSync"]
     await browser.follow("Release")
     assert await browser.read_texts("#devices td:first-child b") == ["access-a1", "access-b1", "access-c1"]
     assert [(row["Enforcing"], row["Site"]) for row in rows] == [

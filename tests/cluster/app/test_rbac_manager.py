@@ -118,11 +118,11 @@ async def full_cycle(managed: Managed) -> None:
     await _until_recorded(managed, good)
     await tenant.set_config_map("base", "drift")
     await until(lambda: _is(tenant, "base", "1"), what="drift is repaired")
+    await propose_and_withdraw(managed)
     good = await shrink(managed)
     bad = tenant.commit({"site/base.yaml": config_map("base", "mine")}, by=AUTHOR)
     await refuse(managed, bad, good)
     counts_at_s = time.monotonic() + REPEAT_S
-    await propose_and_withdraw(managed)
     await schedule_and_retire(managed)
     await deploy_a_model_that_is_not_enabled(managed)
     await until(lambda: time.monotonic() >= counts_at_s, what="repeats are told again", timeout_s=2 * REPEAT_S)

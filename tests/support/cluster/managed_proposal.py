@@ -3,12 +3,13 @@
 from base64 import b64encode
 from typing import Any
 
-from gitops_ctl.api.names import API_VERSION, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION, POLICY_PATH, SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
-from tests.support.cluster.controllers import SOURCE
+from tests.support.cluster.controllers import ADMIN, SOURCE, policy_text
 from tests.support.cluster.manager_process import Managed
+from tests.support.core.repository.keys import SshKey
 from tests.support.waiting import until
 
 NAME, SECRET = "settings", "proposer"
@@ -50,10 +51,23 @@ async def propose_and_withdraw(managed: Managed) -> None:
     await until(gone, what="the Proposal goes", timeout_s=60)
 
 
+async def _trust_proposer(managed: Managed, key: SshKey) -> None:
+    """Name the key in the trust policy, since the manager proposes nothing that the policy would reject."""
+    public = " ".join(key.public.split()[:2])
+    proposers = f'proposers:\n  - {{name: gitops-ctl, keys: [{{ssh: "{public}"}}], paths: ["site/**"]}}\n'
+    commit = await managed.push({POLICY_PATH: policy_text(managed.tenant.keys) + proposers}, by=ADMIN)
+
+    async def is_accepted() -> bool:
+        return (await managed.tenant.sync_status()).get("lastAttemptedRevision") == commit
+
+    await until(is_accepted, what="the policy with the proposer is accepted")
+
+
 async def _let_the_manager_sign(managed: Managed) -> None:
     admin, namespace = managed.admin, managed.tenant.namespace
-    key = next(iter(managed.tenant.keys.values())).path.read_bytes()
-    secret = {"metadata": {"name": SECRET}, "data": {"identity": b64encode(key).decode()}}
+    key = SshKey.generate(managed.directory, name=SECRET)
+    await _trust_proposer(managed, key)
+    secret = {"metadata": {"name": SECRET}, "data": {"identity": b64encode(key.path.read_bytes()).decode()}}
     await admin.create(f"/api/v1/namespaces/{namespace}/secrets", secret)
     roles: Any = (await admin.list_all(_ROLES.format(namespace))).items
     for role in roles:
