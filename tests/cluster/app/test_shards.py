@@ -12,7 +12,7 @@ import pytest
 
 from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_OPERATION
+from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_CLUSTER, TALOS_OPERATION
 from tests.support.cluster.controllers import ADMIN, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.shards import LEASES, ShardedSite, get_mark, get_received_s, run_sharded_site
@@ -251,7 +251,7 @@ async def deliver_webhook(site: ShardedSite, source: str, *, port: int) -> int:
         return response.status
 
 
-TALOS_CLUSTER = """\
+CLUSTER_FILE = """\
 apiVersion: ichor.maesh.dev/v1alpha1
 kind: TalosCluster
 metadata:
@@ -271,12 +271,19 @@ async def test_the_fleet_leader_acts_on_a_consent_that_another_replica_accepted(
         await site.until_balanced("a", "b")
         leader, path = site.get_holder(FLEET_LEASE), "site/talos/north.yaml"
         source = next(name for name in site.pick_names([0, 1]) if site.get_source_holder(name) != leader)
-        commit = site.commit(source, {path: TALOS_CLUSTER.format(annotations="", mode="enabled")})
+        commit = site.commit(source, {path: CLUSTER_FILE.format(annotations="", mode="enabled")})
         await site.add_source(source)
         await site.put_sync(source, path="site/talos")
         await until(lambda: site.get_status(source).get("lastAppliedRevision") == commit, what="it is applied")
-        site.commit(source, {path: TALOS_CLUSTER.format(annotations="", mode="replaced")})
-        consent = site.commit(source, {path: TALOS_CLUSTER.format(annotations=CONSENT, mode="replaced")}, by=ADMIN)
+
+        async def is_observed() -> bool:
+            cluster = await managed.admin.get(TALOS_CLUSTER.path(site.namespace, "north"))
+            return "inheritedConsent" in cluster.get("status", {}).get("cni", {})
+
+        # A consent that Git has before then starts no operation.
+        await until(is_observed, what="the fleet leader has compared the cluster with Git")
+        site.commit(source, {path: CLUSTER_FILE.format(annotations="", mode="replaced")})
+        consent = site.commit(source, {path: CLUSTER_FILE.format(annotations=CONSENT, mode="replaced")}, by=ADMIN)
         await site.poll(source)
         await until(lambda: site.list_writes("talosoperations"), what="the migration starts", timeout_s=60)
         (operation,) = (await managed.admin.list_all(TALOS_OPERATION.path(site.namespace))).items

@@ -73,6 +73,7 @@ class Site:
             "namespaces": [self.namespace],
             "fleetPolicy": POLICY_NAME,
             "ledger": POLICY["ledgerName"],
+            "quarantine": False,  # the controllers of this test run without it
         }
         user = {"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": self.name}
         always = of_the_manager(chart_objects())
