@@ -43,7 +43,7 @@ def test_every_single_fault_says_the_same_as_in_a_run_of_its_own() -> None:
         "counted, lost reply after apply 3 no. 1: another end: [(4, 5)]",
     ]
     assert anew.runs == 1 + len(anew.singles(SEVERAL))
-    assert shared.runs == anew.runs + 1, "the common beginning is a run too"
+    assert shared.runs == anew.runs, "the common beginning only repeats the run without faults"
 
 
 def test_a_second_fault_says_the_same_as_in_a_run_of_its_own() -> None:

@@ -102,7 +102,7 @@ async def test_a_source_that_was_connected_by_hand_moves_to_another_project(gite
         monkeypatch.delenv("GIT_SSL_CAINFO", raising=False)
         monkeypatch.setattr(connection, "load_cluster_config", AsyncMock(return_value=ClusterConfig(lab.server.url)))
         may_read = AsyncMock(return_value=True)  # the API server in memory answers no access reviews
-        monkeypatch.setattr(access, "is_allowed", may_read)
+        monkeypatch.setattr(access, "may_manager", may_read)
         (tmp_path / "token").write_text(f"{team.token}\n")
 
         options = ["--token-file", str(tmp_path / "token"), "--ca-file", str(gitea.ca_file), "--timeout", "20", "--yes"]

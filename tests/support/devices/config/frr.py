@@ -35,10 +35,18 @@ class Router(ExitStack):
         self.pid = holder.stdout.readline().strip()
         self._enter = ("nsenter", "--target", self.pid, "--net")
         self.run("ip", "link", "set", "lo", "up")
+        self._daemons = {}
         for name in daemons:
-            files = ("-i", f"{self._directory}/{name}.pid", "-z", f"{self._directory}/zserv", "-f", "/dev/null")
-            self._spawn(*self._enter, f"/usr/lib/frr/{name}", *files, "--vty_socket", str(self._directory), "-P", "0")
-            block_until((self._directory / f"{name}.vty").exists)
+            self.start_daemon(name)
+
+    def start_daemon(self, name):
+        vty = self._directory / f"{name}.vty"
+        vty.unlink(missing_ok=True)
+        files = ("-i", f"{self._directory}/{name}.pid", "-z", f"{self._directory}/zserv", "-f", "/dev/null")
+        self._daemons[name] = self._spawn(
+            *self._enter, f"/usr/lib/frr/{name}", *files, "--vty_socket", str(self._directory), "-P", "0"
+        )
+        block_until(vty.exists)
 
     def _spawn(self, program, *arguments, stdin=subprocess.DEVNULL):
         words = shutil.which(program), *arguments

@@ -62,8 +62,17 @@ class Node(Router):
                 answer = b""
                 while answer[-4:-1] != bytes(3):  # and then the status
                     answer += (received := vty.recv(65536))
-                    assert received, f"{daemon} has ended"
+                    if not received:
+                        raise ConnectionResetError(f"{daemon} has ended")
                 assert answer[-1] == 0 or b"already exists" in answer, (line, answer)
+
+    def stop_ospf(self):
+        """Leave ospfd without a process. FRR 8.4 can abort here, when a timer runs for the one that it has freed."""
+        try:
+            self.configure("ospfd", ["no router ospf"])
+        except ConnectionError:
+            self._daemons["ospfd"].wait(_DEADLINE_S)
+            self.start_daemon("ospfd")
 
 
 def _set_namespace(file):
@@ -134,6 +143,8 @@ class RoutedLab(ExitStack):
         """Start OSPF anew on all switches, so that nothing of the last version stays, and wait for its routes."""
         for (name, daemon), lines in self._undo.items():
             self.switches[name].configure(daemon, lines)
+            if daemon == "ospfd":
+                self.switches[name].stop_ospf()
         self._undo = {}
         for name, switch in campus.switches.items():
             old = self.campus.switches[name].ports
@@ -155,7 +166,7 @@ class RoutedLab(ExitStack):
                 # In FRR 8.4, `no ip ospf passive` on an active interface makes the next `ip ospf passive` do nothing.
                 passive = (name_device(key) for key, port in switch.ports.items() if port.is_passive)
                 lines = (line for item in passive for line in (f"interface {item}", "no ip ospf passive", "exit"))
-                self._undo[name, "ospfd"] = [*lines, "no router ospf"]
+                self._undo[name, "ospfd"] = list(lines)
         self.settle()
 
     def settle(self, quiet_s=_QUIET_S):
