@@ -1,9 +1,9 @@
 # The one image of manager and workers, with the packages of uv.lock:
 #   docker build --file Containerfile --tag registry.example.net/gitops-ctl:0.7.0 .
-ARG PYTHON_IMAGE=python:3.11-slim
+ARG PYTHON_IMAGE=python:3.14-slim
 
 FROM ${PYTHON_IMAGE} AS build
-RUN python -m pip install --no-cache-dir uv==0.13.9
+RUN python -m pip install --no-cache-dir uv==0.14.1
 COPY . /source
 RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
     uv sync --project /source --frozen --no-default-groups --no-editable --link-mode copy

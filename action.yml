@@ -23,7 +23,7 @@ runs:
       shell: bash
       run: |
         python3 -m venv "$RUNNER_TEMP/gitops-ctl-uv"
-        "$RUNNER_TEMP/gitops-ctl-uv/bin/pip" install --quiet --disable-pip-version-check uv==0.13.9
+        "$RUNNER_TEMP/gitops-ctl-uv/bin/pip" install --quiet --disable-pip-version-check uv==0.14.1
         UV_PROJECT_ENVIRONMENT="$RUNNER_TEMP/gitops-ctl" "$RUNNER_TEMP/gitops-ctl-uv/bin/uv" sync --quiet \
           --project "$GITHUB_ACTION_PATH" --frozen --no-default-groups --no-editable
     - name: Check

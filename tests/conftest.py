@@ -22,7 +22,6 @@ from tests.support.devices.access.spacing import spaced_connections, unspaced_co
 from tests.support.git.forge.gitea import gitea, gitea_unsigned
 from tests.support.logs import unconfigured_logs
 from tests.support.runner.hypothesis_profiles import RANDOM
-from tests.support.runner.syntax_trees import guard_ast_parse
 from tests.support.simulation.counts import pytest_terminal_summary
 
 __all__ = [
@@ -58,7 +57,6 @@ pytest_plugins = [
 # Rules are global to a process: register them up front, so that no test depends on which ran before it.
 register_domains()
 
-guard_ast_parse()
 
 # structlog's default draws each traceback with all local variables, which can block a test's event loop for seconds.
 structlog.dev.ConsoleRenderer.get_active().exception_formatter = structlog.dev.plain_traceback

@@ -35,7 +35,7 @@ def render_sample(kind: CustomKind) -> list[str]:
     header = ["NAME", *(column.name.upper() for column in columns)]
     row = [obj["metadata"]["name"], *(_read_cell(obj, column) for column in columns)]
     widths = [max(map(len, cells)) for cells in zip(header, row, strict=True)]
-    table = ["   ".join(map(str.ljust, cells, widths)).rstrip() for cells in (header, row)]
+    table = ["   ".join(map(str.ljust, cells, widths, strict=False)).rstrip() for cells in (header, row)]
 
     is_record = kind.kind in RECORDS
     note = ["You do not write this kind into Git. This is a part of one:", ""] if is_record else []

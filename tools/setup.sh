@@ -7,10 +7,10 @@
 set -eu
 cd "$(dirname "$0")/.."
 MODE=${1:-dev}
-UV_VERSION=0.13.9
+UV_VERSION=0.14.1
 PYTHON_IS_NAMED=${PYTHON:+yes}
 # Minor versions of Python 3. The tests need libraries that have no wheel for the newest one that runs the product.
-OLDEST=11
+OLDEST=14
 NEWEST_FOR_TESTS=14
 NEWEST=15
 
@@ -19,7 +19,7 @@ is_supported() { # is_supported PYTHON NEWEST
 }
 find_python() { # prints the first Python that can run the tests too, or else the demos
     for limit in $NEWEST_FOR_TESTS $NEWEST; do
-        for name in python3 python3.15 python3.14 python3.13 python3.12 python3.11; do
+        for name in python3 python3.15 python3.14; do
             if is_supported "$name" "$limit" && "$name" -c 'import ensurepip, venv' 2>/dev/null; then
                 echo "$name"
                 return
@@ -81,13 +81,13 @@ if [ -n "$missing" ]; then
     exit 1
 fi
 if [ "$MODE" = runtime ]; then
-    newest=$NEWEST purpose="gitops-ctl needs" target=demo
+    newest=$NEWEST purpose="gitops-ctl needs Python 3.$OLDEST or 3.$NEWEST" target=demo
 else
-    newest=$NEWEST_FOR_TESTS purpose="the tests and checks need" target=test
+    newest=$NEWEST_FOR_TESTS purpose="the tests and checks need Python 3.$NEWEST_FOR_TESTS" target=test
 fi
 require_supported() { # require_supported PYTHON
     ! is_supported "$1" "$newest" || return 0
-    echo "$1 is $("$1" -V 2>&1); $purpose Python 3.$OLDEST to 3.$newest" >&2
+    echo "$1 is $("$1" -V 2>&1); $purpose" >&2
     other=$(find_python)
     if ! is_supported "$other" "$newest"; then
         other=python3.$NEWEST_FOR_TESTS

@@ -51,6 +51,9 @@ jobs:
           pattern: image-*
           merge-multiple: true
           path: ${{ runner.temp }}/images
+      - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
+        with:
+          python-version-file: .python-version
       - name: Build the wheel, the chart, the SBOMs and the checksums
         run: |
           make .venv/.runtime

@@ -17,7 +17,7 @@ jobs:
     permissions:
       contents: read
     container:
-      image: debian:12
+      image: python:3.14-slim-bookworm
       # The routers of the tests live in network namespaces, and Chromium needs shared memory.
       options: --privileged --init --shm-size 2g
     env:
@@ -26,7 +26,7 @@ jobs:
       - name: Install what a checkout and its set-up need
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates gcc git libc6-dev make python3-venv
+          apt-get install -y -qq --no-install-recommends ca-certificates gcc git libc6-dev make
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

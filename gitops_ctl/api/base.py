@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import pairwise
 from types import FunctionType
-from typing import ClassVar, Self, TypeVar, cast
+from typing import ClassVar, Self, cast
 
 from pydantic import BaseModel, ConfigDict, GetJsonSchemaHandler, ValidationError, model_validator
 from pydantic.alias_generators import to_camel
@@ -24,8 +24,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
-
-M = TypeVar("M")
 
 RULES_KEY = "x-kubernetes-validations"
 MAX_LISTED_ERRORS = 10
@@ -70,7 +68,7 @@ def non_decreasing(field: str) -> TransitionRule:
     )
 
 
-def rule(expression: str, *, message: str) -> Callable[[Callable[[M], bool]], Callable[[M], bool]]:
+def rule[M](expression: str, *, message: str) -> Callable[[Callable[[M], bool]], Callable[[M], bool]]:
     """Mark a method as the Python equivalent of a CEL `expression`; `message` is reported if either is false."""
 
     def decorate(check: Callable[[M], bool]) -> Callable[[M], bool]:
@@ -168,10 +166,7 @@ class StrictModel(Model):
     model_config = ConfigDict(extra="forbid")
 
 
-K = TypeVar("K", bound=Model)
-
-
-def parse(model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA) -> K:
+def parse[K: Model](model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA) -> K:
     """Validate `obj` and return it as a `model`.
 
     As in the API server, a null counts as an absent field, except in a `StrictModel`.
@@ -188,7 +183,7 @@ def parse(model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA
         raise Refused(f"not JSON: {error}", code=code, subject=_format_subject(obj)) from None
 
 
-def parse_or_none(model: type[K], obj: JsonObject) -> K | None:
+def parse_or_none[K: Model](model: type[K], obj: JsonObject) -> K | None:
     """Validate `obj` and return it as a `model`, or return None if it is empty or invalid."""
     try:
         return parse(model, obj) if obj else None
@@ -196,7 +191,7 @@ def parse_or_none(model: type[K], obj: JsonObject) -> K | None:
         return None
 
 
-def digest_spec(model: type[K], obj: JsonObject) -> str:
+def digest_spec[K: Model](model: type[K], obj: JsonObject) -> str:
     """Return the digest of an object's `spec`, parsed as `model`, or an empty string if it is empty or invalid.
 
     Defaults are filled in, so a document in Git and the live object that was applied from it have the same digest.

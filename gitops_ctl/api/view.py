@@ -16,14 +16,12 @@ A view has the fields of its model, and the properties that the model defines. I
 from collections.abc import Callable, Mapping
 from functools import cache
 from types import NoneType, UnionType
-from typing import Annotated, Any, Final, ForwardRef, Literal, TypeAlias, TypeVar, Union, cast, get_args, get_origin
+from typing import Annotated, Any, Final, ForwardRef, Literal, TypeAlias, Union, cast, get_args, get_origin
 
 from pydantic.fields import FieldInfo
 
 from gitops_ctl.api.base import Model
 from gitops_ctl.core.json_value import EMPTY, JsonObject
-
-M = TypeVar("M", bound=Model)
 
 _Convert: TypeAlias = Callable[[Any], Any]
 """Turns a JSON value into the value of a field. It returns None if the JSON value has another type."""
@@ -49,7 +47,7 @@ class _JsonView:
         return isinstance(other, _JsonView) and type(self) is type(other) and self._json == other._json
 
 
-def view_as(model: type[M], obj: JsonObject | None) -> M:
+def view_as[M: Model](model: type[M], obj: JsonObject | None) -> M:
     """Wrap `obj` so that it is read by the fields of `model`, without validation. None counts as an empty object."""
     return cast("M", _build_view_class(model)(obj or EMPTY))
 

@@ -227,7 +227,7 @@ def build_pull_sandbox(options: SchedulingOptions) -> CheckSandbox:
     return CheckSandbox(PULL_CHECK_MODULE, settings=msgspec.json.encode(options).decode())
 
 
-async def run_controllers(controllers: Controllers, *, until: Iterable["asyncio.Task[Any]"]) -> None:
+async def run_controllers(controllers: Controllers, *, until: Iterable[asyncio.Task[Any]]) -> None:
     """Run all controllers until one of them or of the `until` tasks ends, then let running reconciles finish.
 
     Cancelling this coroutine cancels the reconciles.

@@ -9,7 +9,7 @@ import asyncio
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
@@ -56,7 +56,6 @@ from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, get_targ
 if TYPE_CHECKING:
     from gitops_ctl.devices.nodes.cached import CachedDevice
 
-T = TypeVar("T")
 _Owned = WatchedConfig | WatchedRollout | WatchedDevice
 
 _DEBOUNCE_S: Final = 0.5
@@ -154,7 +153,7 @@ class DeliveryMonitor(ManagedController):
             else:
                 builder.runs(partial(self._watch_once_installed, other))
 
-    def share_devices(self, informer: "Informer[CachedDevice]") -> None:
+    def share_devices(self, informer: Informer[CachedDevice]) -> None:
         """Judge the CiscoDevices too. Their controller runs `informer`, once the cluster has a device."""
         self._device_informer = informer
         informer.add_handler(self._on_device_change)
@@ -391,7 +390,7 @@ class DeliveryMonitor(ManagedController):
         revision = self._shared.revisions.get(key)
         return state if state and revision and revision.commit == state.view.tip else None
 
-    async def _read(self, key: NamespacedName, read: Callable[[ObjectStore], T]) -> T | None:
+    async def _read[T](self, key: NamespacedName, read: Callable[[ObjectStore], T]) -> T | None:
         """Read from the source's clone in a thread. Return None if that fails."""
         if (revision := self._shared.revisions.get(key)) is None:
             return None
@@ -428,7 +427,7 @@ class DeliveryMonitor(ManagedController):
         for key in {NamespacedName(owner.namespace, owner.source) for owner in filter(None, map(parse_owner, objects))}:
             self._enqueue(key)
 
-    def _on_device_change(self, change: "CacheChange[CachedDevice]") -> None:
+    def _on_device_change(self, change: CacheChange[CachedDevice]) -> None:
         old, new = change.values
         if old is not None and new is not None and old.structure_key == new.structure_key:
             return  # only its health evidence is new

@@ -39,7 +39,7 @@ class LeaderWork(Protocol):
     It runs until one of the `until` tasks ends, then finishes what is in progress.
     """
 
-    def __call__(self, *, until: list["asyncio.Task[Any]"]) -> Awaitable[None]: ...
+    def __call__(self, *, until: list[asyncio.Task[Any]]) -> Awaitable[None]: ...
 
 
 async def run_as_leader(leader: Leadership, *, work: LeaderWork, events: EventRecorder, shutdown: asyncio.Event) -> int:

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import click
 
@@ -12,8 +12,6 @@ from gitops_ctl.kube.runtime.loop_lag import watch_lag
 from gitops_ctl.kube.telemetry.logs import get_logger
 
 log = get_logger(__name__)
-
-T = TypeVar("T")
 
 
 class Runnable(Protocol):
@@ -53,7 +51,7 @@ async def wait_for_first(waits: Iterable[Callable[[], Awaitable[object]]]) -> No
         task.result()
 
 
-async def run_unless_shutdown(shutdown: asyncio.Event, *, step: Awaitable[T]) -> T:
+async def run_unless_shutdown[T](shutdown: asyncio.Event, *, step: Awaitable[T]) -> T:
     """Await a startup step that may hang on the API server, unless a shutdown is requested first.
 
     Raises:

@@ -115,7 +115,7 @@ async def run_manager(settings: ManagerSettings) -> int:
             await transport.close()
 
 
-async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list["asyncio.Task[Any]"]) -> None:
+async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list[asyncio.Task[Any]]) -> None:
     """Run `work` as the elected manager, unless the cluster's ID has changed since startup: then raise LeadershipLost.
 
     A restore changes the ID while it holds the Lease, so a standby may have read the old one.

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from gitops_ctl.api.gitops.sync import SyncCounts
 from gitops_ctl.app.on_demand import DomainControllers
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from gitops_ctl.devices.config.controller import ConfigController
     from gitops_ctl.devices.upgrades.reconciler import RolloutReconciler
 
-ResultT = TypeVar("ResultT")
 HoldsSource = Callable[[NamespacedName], bool]
 """Returns True if this manager reconciles a GitSource and its Syncs."""
 _STATES = tuple(SyncCounts.model_fields)
@@ -55,7 +54,7 @@ class MeasuredGit:
         """Call the transport's `push`, and record its duration and result."""
         return await self._measure("push", self.inner.push(request))
 
-    async def _measure(self, step: str, call: Awaitable[ResultT]) -> ResultT:
+    async def _measure[ResultT](self, step: str, call: Awaitable[ResultT]) -> ResultT:
         started_s = self.clock.boot_s()
         result = "cancelled"
         try:
@@ -112,12 +111,12 @@ def _count_syncs(metrics: Metrics, syncs: SyncLister, holds: HoldsSource) -> Non
         metrics.objects.labels(state).set(objects[state])
 
 
-def measure_scheduling(metrics: Metrics, controller: "SchedulingController") -> None:
+def measure_scheduling(metrics: Metrics, controller: SchedulingController) -> None:
     """Export whether the installed Kueue version is unsupported."""
     metrics.kueue_unsupported.set_function(lambda: float(controller.is_kueue_unsupported))
 
 
-def measure_rollouts(metrics: Metrics, controller: "RolloutReconciler") -> None:
+def measure_rollouts(metrics: Metrics, controller: RolloutReconciler) -> None:
     """Export the rollout reconciler's counters, and the size of the ledger of upgrade reservations, as metrics."""
     counts = controller.counts
     metrics.rollout_reconciles.read = lambda: counts.reconciles
@@ -127,7 +126,7 @@ def measure_rollouts(metrics: Metrics, controller: "RolloutReconciler") -> None:
     metrics.ledger_bytes.set_function(lambda: controller.ledger_size.size)
 
 
-def measure_configs(metrics: Metrics, controller: "ConfigController") -> None:
+def measure_configs(metrics: Metrics, controller: ConfigController) -> None:
     """Export the numbers of device configurations by phase, and by the reason of the manager's write grant."""
     metrics.config_phases.read = controller.count_phases
     metrics.config_grants.read = controller.count_grants
@@ -150,7 +149,7 @@ def _measure_queues(metrics: Metrics, controllers: DomainControllers) -> None:
         metrics.controllers.instrument(name, queue)
 
 
-def _measure_fleet(metrics: Metrics, fleet: "FleetControllers") -> None:
+def _measure_fleet(metrics: Metrics, fleet: FleetControllers) -> None:
     metrics.projections.read = fleet.devices.reconcile_counts
     measure_rollouts(metrics, fleet.rollouts.reconciler)
     measure_configs(metrics, fleet.configs)

@@ -8,7 +8,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from importlib import import_module
-from typing import Any, Final, Generic, Protocol, TypeAlias, TypeVar
+from typing import Any, Final, Protocol, TypeAlias
 
 import structlog
 
@@ -35,10 +35,7 @@ class DomainControllers(Runnable, Protocol):
     def queues(self) -> Mapping[str, AsyncQueue[NamespacedName]]: ...
 
 
-ControllersT_co = TypeVar("ControllersT_co", bound=DomainControllers, covariant=True)
-
-
-class OnDemandDomain(Generic[ControllersT_co]):
+class OnDemandDomain[ControllersT_co: DomainControllers]:
     """Imports, builds and runs the controllers of an optional feature area once one of its triggers returns."""
 
     def __init__(self, name: str, build: Callable[[], ControllersT_co], triggers: Sequence[Trigger]) -> None:
@@ -116,7 +113,7 @@ async def wait_for_group(client: KubeClient, group: str) -> None:
         await client.clock.sleep(_GROUP_POLL_S)
 
 
-async def run_together(controllers: Sequence[Runnable], *, until: Iterable["asyncio.Task[Any]"] = ()) -> None:
+async def run_together(controllers: Sequence[Runnable], *, until: Iterable[asyncio.Task[Any]] = ()) -> None:
     """Run controllers until one of them or of `until` ends, then let running reconciles finish.
 
     Cancelling this coroutine cancels the reconciles.

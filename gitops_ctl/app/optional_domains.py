@@ -32,13 +32,13 @@ if TYPE_CHECKING:
 class OptionalDomains:
     """The groups of controllers that a manager starts on demand; None for those that its options disable."""
 
-    cluster_operations: "OnDemandDomain[TalosClusterController]"
-    scheduling: "OnDemandDomain[SchedulingController] | None"
-    fleet: "OnDemandDomain[FleetControllers] | None"
-    network_controllers: "OnDemandDomain[NetworkControllerManager] | None"
+    cluster_operations: OnDemandDomain[TalosClusterController]
+    scheduling: OnDemandDomain[SchedulingController] | None
+    fleet: OnDemandDomain[FleetControllers] | None
+    network_controllers: OnDemandDomain[NetworkControllerManager] | None
     models: OnDemandDomain[DomainControllers] | None = None
     """Answers ModelDeployments if `scheduling` runs none."""
-    devices: "OnDemandDomain[ShardedDevices] | None" = None
+    devices: OnDemandDomain[ShardedDevices] | None = None
     """With shards, the part of `fleet` that runs on every replica."""
 
     @property
@@ -99,8 +99,8 @@ def _await_own_crd(shared: SharedDependencies, triggers: Sequence[Trigger], kind
     return [wait]
 
 
-def _prepare_cluster_operations(shared: SharedDependencies) -> "OnDemandDomain[TalosClusterController]":
-    def build() -> "TalosClusterController":
+def _prepare_cluster_operations(shared: SharedDependencies) -> OnDemandDomain[TalosClusterController]:
+    def build() -> TalosClusterController:
         from gitops_ctl.app.wiring.cluster_operations import build_cluster_operations  # noqa: PLC0415
 
         return build_cluster_operations(shared)
@@ -109,10 +109,8 @@ def _prepare_cluster_operations(shared: SharedDependencies) -> "OnDemandDomain[T
     return OnDemandDomain("cluster_operations", build, _await_own_crd(shared, triggers, resources.TALOS_CLUSTER))
 
 
-def _prepare_scheduling(
-    shared: SharedDependencies, options: SchedulingOptions
-) -> "OnDemandDomain[SchedulingController]":
-    def build() -> "SchedulingController":
+def _prepare_scheduling(shared: SharedDependencies, options: SchedulingOptions) -> OnDemandDomain[SchedulingController]:
+    def build() -> SchedulingController:
         from gitops_ctl.app.wiring.scheduling import build_scheduling  # noqa: PLC0415
 
         return build_scheduling(shared, options)
@@ -136,8 +134,8 @@ def _prepare_models(shared: SharedDependencies) -> OnDemandDomain[DomainControll
 
 def _prepare_fleet(
     shared: SharedDependencies, options: ManagedTopologyOptions, intervals: RolloutIntervals
-) -> "OnDemandDomain[FleetControllers]":
-    def build() -> "FleetControllers":
+) -> OnDemandDomain[FleetControllers]:
+    def build() -> FleetControllers:
         from gitops_ctl.app.wiring.fleet import build_fleet, build_topology  # noqa: PLC0415
 
         return build_fleet(shared, build_topology(shared, options), intervals)
@@ -147,8 +145,8 @@ def _prepare_fleet(
 
 def _prepare_devices(
     shared: SharedDependencies, options: ManagedTopologyOptions, held: HeldShards
-) -> "OnDemandDomain[ShardedDevices]":
-    def build() -> "ShardedDevices":
+) -> OnDemandDomain[ShardedDevices]:
+    def build() -> ShardedDevices:
         from gitops_ctl.app.wiring.devices import build_devices  # noqa: PLC0415
 
         return build_devices(shared, options, held)
@@ -157,8 +155,8 @@ def _prepare_devices(
 
 
 def _prepare_sharded_fleet(
-    shared: SharedDependencies, devices: "OnDemandDomain[ShardedDevices]", intervals: RolloutIntervals
-) -> "OnDemandDomain[FleetControllers]":
+    shared: SharedDependencies, devices: OnDemandDomain[ShardedDevices], intervals: RolloutIntervals
+) -> OnDemandDomain[FleetControllers]:
     """Prepare the fleet-wide controllers of a sharded manager, which start on demand.
 
     The caller runs the result once this replica has the fleet Lease. The controllers start after `devices` is loaded
@@ -183,8 +181,8 @@ def _watch_for_fleet(shared: SharedDependencies) -> list[Trigger]:
 
 def _prepare_network_controllers(
     shared: SharedDependencies, options: NetworkOptions
-) -> "OnDemandDomain[NetworkControllerManager]":
-    def build() -> "NetworkControllerManager":
+) -> OnDemandDomain[NetworkControllerManager]:
+    def build() -> NetworkControllerManager:
         from gitops_ctl.app.wiring.network_controllers import build_network_controllers  # noqa: PLC0415
 
         return build_network_controllers(shared, options)

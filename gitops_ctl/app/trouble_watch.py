@@ -50,7 +50,7 @@ class TroubleWatch:
                 group.create_task(PeriodicTask("detect trouble", duty, clock=self._client.clock).run())
 
     @property
-    def _fleet(self) -> "FleetControllers | None":
+    def _fleet(self) -> FleetControllers | None:
         domain = self._controllers.domains.fleet
         fleet = domain.loaded if domain else None
         return fleet if fleet and fleet.devices.caches.devices.usable else None

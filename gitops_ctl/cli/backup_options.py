@@ -4,7 +4,6 @@ import os
 from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import TypeVar
 
 import click
 import msgspec
@@ -14,8 +13,6 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.server.backup_schedule import DEFAULT_DIRECTORY, DEFAULT_HOURS, DEFAULT_MIB, BackupSchedule
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.workflows.backup.archive import parse_recipients, read_key_file
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +36,7 @@ def _read_recipients(_context: click.Context, _option: click.Parameter, values: 
     return tuple(keys)
 
 
-def backup_options(function: Callable[..., T]) -> Callable[..., T]:
+def backup_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add the options for scheduled backups, which the command receives as `backup` and `no_backup`."""
     function = group_options("backup", BackupFlags, prefix="backup_")(function)
     for option in (

@@ -72,7 +72,7 @@ def _find_project_root(directory: Path) -> Path:
     return here if directory.is_relative_to(here) and any(here.glob("data/*.nac.y*ml")) else directory
 
 
-def open_repository(root: Path) -> "pygit2.Repository":
+def open_repository(root: Path) -> pygit2.Repository:
     """Open the Git repository that contains `root`.
 
     Raises:

@@ -25,7 +25,7 @@ policy_path_option = click.option(
 )
 
 
-def open_renderer(root: Path) -> "CheckoutRenderer":
+def open_renderer(root: Path) -> CheckoutRenderer:
     """Return the renderer for the checkout at `root`. Few repositories need one, so its modules are imported only now."""
     from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415
 

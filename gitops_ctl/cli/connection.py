@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import click
 from click.core import ParameterSource
@@ -22,9 +22,6 @@ from gitops_ctl.workflows.checkout.cluster import ClusterChoice, build_unreachab
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
     from gitops_ctl.kube.config import ClusterConfig
-
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +43,7 @@ def require_namespace(namespace: str, *, subject: str = "") -> None:
         raise Refused("a namespace is required", code=ErrorCode.USAGE, subject=subject, hint="add --namespace")
 
 
-def cluster_options(function: Callable[..., T]) -> Callable[..., T]:
+def cluster_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add `--kubeconfig`, `--context` and `-n/--namespace` to a command, which receives them as `target`."""
     help_text = "Namespace. Default: the one that `onboard` used here; otherwise lists cover all namespaces."
 
@@ -81,7 +78,9 @@ def is_cluster_named(target: ClusterTarget) -> bool:
     return bool(target.kubeconfig or target.context or os.environ.get("KUBECONFIG") or find_cluster(target).recorded)
 
 
-def kubeconfig_options(function: _FunctionT) -> _FunctionT:
+def kubeconfig_options[FunctionT: Callable[..., object]](
+    function: FunctionT,
+) -> FunctionT:
     """Add `--kubeconfig` and `--context` to a cluster-wide command."""
     for option in (
         click.option("--context", help="Kubeconfig context."),
@@ -95,7 +94,7 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
     return function
 
 
-async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool = True) -> "ClusterConfig":
+async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool = True) -> ClusterConfig:
     """Load the kubeconfig that the options select, or else the checkout's recorded one or the default.
 
     The cluster is not contacted, but exec plugins may run. Without `with_credentials`, the user's credentials are not
@@ -111,7 +110,7 @@ async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool =
 
 
 @asynccontextmanager
-async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["KubeClient"]:
+async def connect(target: ClusterTarget | ClusterConfig) -> AsyncIterator[KubeClient]:
     """Yield a client with the user's credentials. The cluster is named before the first question or write.
 
     Raises:
@@ -147,7 +146,7 @@ def suggest_offline_option(option: str) -> Iterator[None]:
         raise
 
 
-def run_with_client(target: ClusterTarget, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+def run_with_client[T](target: ClusterTarget, job: Callable[[KubeClient], Awaitable[T]]) -> T:
     """Connect to the cluster in a new event loop, run the async `job` with the client, and return its result."""
 
     async def run() -> T:
@@ -157,6 +156,6 @@ def run_with_client(target: ClusterTarget, job: Callable[["KubeClient"], Awaitab
     return run_loop(run())
 
 
-def run_async(awaitable: Awaitable[T]) -> T:
+def run_async[T](awaitable: Awaitable[T]) -> T:
     """Run a command's coroutine to completion."""
     return run_loop(awaitable)

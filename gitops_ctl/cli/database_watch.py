@@ -23,7 +23,7 @@ _STEPS: Final = 8
 
 
 @asynccontextmanager
-async def watch_database(client: "KubeClient", *, namespace: str) -> AsyncIterator[None]:
+async def watch_database(client: KubeClient, *, namespace: str) -> AsyncIterator[None]:
     """Cancel the block if the database stops answering. `namespace` is one that the user may read, or "" for all.
 
     Raises:
@@ -54,7 +54,7 @@ async def watch_database(client: "KubeClient", *, namespace: str) -> AsyncIterat
         await cancel_tasks(watching)
 
 
-async def _is_answering(client: "KubeClient", namespace: str) -> bool:
+async def _is_answering(client: KubeClient, namespace: str) -> bool:
     reading = asyncio.create_task(_read_until_answered(client, namespace))
     try:
         # In steps, so that the time in which this process computes or is suspended does not count.
@@ -67,12 +67,12 @@ async def _is_answering(client: "KubeClient", namespace: str) -> bool:
         await cancel_tasks(reading)
 
 
-async def _read_until_answered(client: "KubeClient", namespace: str) -> None:
+async def _read_until_answered(client: KubeClient, namespace: str) -> None:
     """Get an object by its name, which always asks etcd. It need not exist."""
     while True:
         try:
             await client.find(GIT_SOURCE.path(namespace or "default", "main"), metadata_only=True)
-        except (Unavailable, ReplyLost):
+        except Unavailable, ReplyLost:
             await asyncio.sleep(_STEP_S)
         except GitopsError:
             return  # the command gets the same refusal, and reports it

@@ -1,7 +1,7 @@
 """The option `--history`, which the local system passes to its manager and the manager to its network workers."""
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import click
 
@@ -9,8 +9,6 @@ from gitops_ctl.api.names import HISTORY_LOCAL, HISTORY_OFF_OPTION, HISTORY_SECR
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS, MAX_HISTORY_SESSIONS
-
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
 
 
 def _validate(_context: click.Context, _option: click.Parameter, value: str) -> str:
@@ -24,7 +22,7 @@ def _validate(_context: click.Context, _option: click.Parameter, value: str) -> 
         ) from None
 
 
-def history_option(function: _FunctionT) -> _FunctionT:
+def history_option[FunctionT: Callable[..., Any]](function: FunctionT) -> FunctionT:
     """Add the option `--history`, which says where the devices' running configurations are kept, to a command."""
     help_text = (
         "Keep every running configuration of the devices in Git, on the worker's volume. With a URL, also push it "
@@ -34,7 +32,9 @@ def history_option(function: _FunctionT) -> _FunctionT:
     return click.option("--history", metavar="local|URL|off", default="", callback=_validate, help=help_text)(function)
 
 
-def history_sessions_option(function: _FunctionT) -> _FunctionT:
+def history_sessions_option[FunctionT: Callable[..., Any]](
+    function: FunctionT,
+) -> FunctionT:
     """Add the option `--history-sessions`, the number of devices that a worker subscribes to, to a command."""
     return click.option(
         "--history-sessions",

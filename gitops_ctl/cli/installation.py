@@ -3,7 +3,6 @@
 import os
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 import click
 
@@ -15,10 +14,10 @@ from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.state import SystemDirectory, default_directory, find_system
 from gitops_ctl.workflows.checkout.cluster import choose_cluster
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 
-
-def installation_options(function: _FunctionT) -> _FunctionT:
+def installation_options[FunctionT: Callable[..., object]](
+    function: FunctionT,
+) -> FunctionT:
     """Add `--directory`, `--kubeconfig` and `--context`."""
     option = click.option(
         "--directory",

@@ -95,7 +95,7 @@ def parse_sync_name(text: str, *, namespace: str) -> ObjectRef:
 
 
 @asynccontextmanager
-async def suggest_existing_names(client: "KubeClient", ref: ObjectRef) -> AsyncIterator[None]:
+async def suggest_existing_names(client: KubeClient, ref: ObjectRef) -> AsyncIterator[None]:
     """If the block raises NotFound, re-raise it with a hint that lists the existing objects of the kind of `ref`."""
     try:
         yield

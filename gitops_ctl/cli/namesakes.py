@@ -102,7 +102,7 @@ def has_device(directory: Path, name: str = "") -> bool:
     try:
         with open_checkout(directory) as checkout:
             resolved = find_resolved_files(open_work_tree(checkout.path))
-    except (GitopsError, OSError):  # the caller goes on without the hint
+    except GitopsError, OSError:  # the caller goes on without the hint
         return False
 
     known = {Path(path).stem for paths in resolved.devices.values() for path in paths}

@@ -3,16 +3,14 @@
 import functools
 from collections.abc import Callable
 from dataclasses import fields
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from _typeshed import DataclassInstance
 
-T = TypeVar("T")
 
-
-def group_options(
-    keyword: str, group: "type[DataclassInstance]", *, prefix: str = ""
+def group_options[T](
+    keyword: str, group: type[DataclassInstance], *, prefix: str = ""
 ) -> Callable[[Callable[..., T]], Callable[..., T]]:
     """Return a decorator that replaces the options named as the fields of `group` with one argument `keyword`.
 

@@ -14,7 +14,7 @@ import textwrap
 import traceback
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TextIO, TypeVar
+from typing import TextIO
 
 import click
 
@@ -35,7 +35,6 @@ _MIN_LAST_WIDTH = 20
 """Minimum width of the last column before other columns are dropped."""
 _NO_SPACE = (errno.ENOSPC, errno.EDQUOT)
 _NO_ACCESS = (errno.EACCES, errno.EPERM, errno.EROFS)
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 
 
 class OutputFormat(enum.Enum):
@@ -79,7 +78,9 @@ class CommandResult:
     names: tuple[str, ...] = ()
 
 
-def output_option(function: _FunctionT) -> _FunctionT:
+def output_option[FunctionT: Callable[..., object]](
+    function: FunctionT,
+) -> FunctionT:
     """Add `-o/--output`, which the command receives as an OutputFormat."""
     choices = click.Choice([form.value for form in OutputFormat])
     option = click.option(

@@ -3,15 +3,13 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, contextmanager
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.core.threads import ThreadPool
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
-
-T = TypeVar("T")
 
 
 class ClusterSession:
@@ -26,11 +24,11 @@ class ClusterSession:
         self._stack = stack
         self._client: KubeClient | None = None
 
-    def run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+    def run[T](self, job: Callable[[KubeClient], Awaitable[T]]) -> T:
         """Run a job with the client, and return its result. A job that fails closes the connection."""
         return _run_and_end_threads(self._runner, self._run(job))
 
-    async def _run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+    async def _run[T](self, job: Callable[[KubeClient], Awaitable[T]]) -> T:
         if self._client is None:
             self._client = await self._stack.enter_async_context(connect(self._target))
         try:
@@ -52,7 +50,7 @@ def open_cluster_session(target: ClusterTarget) -> Iterator[ClusterSession]:
             _run_and_end_threads(runner, stack.aclose())
 
 
-def _run_and_end_threads(runner: asyncio.Runner, coroutine: Coroutine[Any, Any, T]) -> T:
+def _run_and_end_threads[T](runner: asyncio.Runner, coroutine: Coroutine[Any, Any, T]) -> T:
     """Run a coroutine, and end the threads that it used, for example to look up the cluster's address.
 
     A process with an idle thread does not fork, so the command would resolve a large fleet on one core.

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 from cryptography import x509
@@ -32,7 +32,6 @@ from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.sizing import DEVICES_PER_WORKER, MOST_AUTOMATIC_WORKERS
 
-T = TypeVar("T")
 DEFAULT_PORT: Final = 6443
 _AUTOMATIC: Final = "auto"
 _PORTS: Final = range(1024, 65536)
@@ -235,7 +234,7 @@ _WORKER_OPTIONS: Final = (
 )
 
 
-def system_options(function: Callable[..., T]) -> Callable[..., T]:
+def system_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add `--listen`, `--name`, `--audit`, `--history`, those for workers, image sources and monitoring, and `--reset`.
 
     The command receives all but `--reset` as `flags`, together with its own options that are fields of `SystemFlags`.

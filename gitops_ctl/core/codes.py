@@ -280,7 +280,7 @@ class ErrorCode(enum.Enum):
     MEMORY_SHORT = ErrorSpec(9005, "memory-short", "MemoryShort", "free memory")
     LOCAL_SYSTEM = ErrorSpec(9006, "local-system", "LocalSystem", "see the log file that the message names")
     LOCAL_BUSY = ErrorSpec(9007, "local-busy", "LocalBusy", "wait for the other process")
-    LIBRARY_MISSING = ErrorSpec(9008, "library-missing", "LibraryMissing", "install gitops-ctl with Python 3.11 to 3.14, for which the library is published")
+    LIBRARY_MISSING = ErrorSpec(9008, "library-missing", "LibraryMissing", "install gitops-ctl with Python 3.14, for which the library is published")
     BACKUP_UNREADABLE = ErrorSpec(9020, "backup-unreadable", "Usage", "use another copy of the file, or another key")
     BACKUP_INCOMPLETE = ErrorSpec(9021, "backup-incomplete", "Usage", "remove the cause, and make another backup")
     RESTORE_REFUSED = ErrorSpec(9022, "restore-refused", "Usage", "restore into a new installation")

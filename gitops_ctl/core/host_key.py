@@ -161,7 +161,7 @@ def _hash_matches(pattern: str, name: str) -> bool:
     try:
         expected = base64.b64decode(digest, validate=True)
         actual = hmac.digest(base64.b64decode(salt, validate=True), name.encode(), "sha1")
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return False
     return hmac.compare_digest(expected, actual)
 

@@ -188,7 +188,7 @@ class HttpSession:
                 proxy_headers=proxy.headers if proxy else None,
             ) as response:
                 yield StreamedResponse(response.status, _join_headers(response), response.content.iter_any())
-        except (aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL):
+        except aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL:
             raise NotSent from None
         except (aiohttp.ClientError, aiohttp.http.HttpProcessingError, OSError) as error:
             raise ConnectionBroken(type(error).__name__) from None

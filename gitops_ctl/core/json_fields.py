@@ -9,7 +9,7 @@ import inspect
 from collections.abc import Callable, Mapping
 from datetime import datetime
 from functools import cache, partial
-from typing import Annotated, Any, Final, TypeVar, cast, get_args, get_origin
+from typing import Annotated, Any, Final, cast, get_args, get_origin
 
 from msgspec import Struct
 
@@ -69,7 +69,6 @@ class Record(Struct, frozen=True, rename=_to_json_name):
     """
 
 
-_R = TypeVar("_R", bound=Record)
 _Reader = Callable[[JsonObject, str], object]
 _READERS: Final[Mapping[object, _Reader]] = {
     str: get_str_field,
@@ -81,32 +80,32 @@ _READERS: Final[Mapping[object, _Reader]] = {
 }
 
 
-def decode_record(record: type[_R], obj: JsonObject) -> _R:
+def decode_record[R: Record](record: type[R], obj: JsonObject) -> R:
     """Decode a JSON object into the `Record` type `record`. Missing or malformed fields get empty values."""
-    decoded: _R = _build_decoder(record)(obj)
+    decoded: R = _build_decoder(record)(obj)
     return decoded
 
 
-def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
+def decode_optional[R: Record](record: type[R], parent: JsonObject, name: str) -> R | None:
     """Decode the object `parent[name]` into the type `record`. Return None if it is missing, empty or not an object."""
     obj = get_optional_object(parent, name)
     return None if obj is None else _build_decoder(record)(obj)
 
 
-def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ...]:
+def decode_list[R: Record](record: type[R], parent: JsonObject, name: str) -> tuple[R, ...]:
     """Decode each object in the list `parent[name]` into the type `record`, skipping other items."""
     return tuple(map(_build_decoder(record), get_objects(parent, name)))
 
 
 @cache
-def _build_decoder(record: type[_R]) -> Callable[[JsonObject], _R]:
+def _build_decoder[R: Record](record: type[R]) -> Callable[[JsonObject], R]:
     kinds = inspect.get_annotations(record).values()
     fields = [
         (name, kind, _READERS.get(kind) or _build_reader(kind))
         for name, kind in zip(record.__struct_encode_fields__, kinds, strict=True)
     ]
 
-    def decode(obj: JsonObject) -> _R:
+    def decode(obj: JsonObject) -> R:
         values = []
         for name, kind, read in fields:
             value = obj.get(name)

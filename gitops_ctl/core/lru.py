@@ -2,18 +2,15 @@
 
 import threading
 from operator import itemgetter
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 import cachetools
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 
 _LOCK: Final = threading.Lock()
 """cachetools is not thread-safe. One lock serves all caches, so that they can be pickled."""
 
 
-class LruCache(Generic[Key, Value]):
+class LruCache[Key, Value]:
     """An LRU cache whose entries weigh at most `limit` together. It keeps the newest entry, however heavy that is."""
 
     def __init__(self, limit: int) -> None:

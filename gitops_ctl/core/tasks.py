@@ -2,16 +2,13 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.threads import ThreadPool
 
-ItemT = TypeVar("ItemT")
-ResultT = TypeVar("ResultT")
 
-
-def run_loop(awaitable: Awaitable[ResultT]) -> ResultT:
+def run_loop[ResultT](awaitable: Awaitable[ResultT]) -> ResultT:
     """Like `asyncio.run`, with a `ThreadPool` for the jobs of `asyncio.to_thread`."""
 
     async def run() -> ResultT:
@@ -21,7 +18,7 @@ def run_loop(awaitable: Awaitable[ResultT]) -> ResultT:
     return asyncio.run(run())  # noqa: TID251 - the one place
 
 
-async def map_bounded(
+async def map_bounded[ItemT, ResultT](
     function: Callable[[ItemT], Awaitable[ResultT]], items: Iterable[ItemT], *, width: int
 ) -> list[ResultT]:
     """Call `function` for each item, at most `width` at a time, and return the results in the order of completion.
@@ -44,14 +41,14 @@ async def map_bounded(
         async with asyncio.TaskGroup() as group:
             for _ in range(min(width, len(pending))):
                 group.create_task(work())
-    except ExceptionGroup as errors:  # Not `except*`: Python 3.11.2 wraps what is raised there in a new group.
+    except ExceptionGroup as errors:
         if all(isinstance(error, GitopsError) for error in errors.exceptions):
             raise errors.exceptions[0] from None
         raise
     return results
 
 
-async def cancel_tasks(*tasks: "asyncio.Future[Any]") -> None:
+async def cancel_tasks(*tasks: asyncio.Future[Any]) -> None:
     """Cancel the tasks and wait until they have ended. Their exceptions are dropped."""
     for task in tasks:
         task.cancel()

@@ -10,10 +10,6 @@ import sys
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor  # noqa: TID251 - the one place
 from importlib import import_module
-from typing import ParamSpec, TypeVar
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 def separate_xml_names() -> None:
@@ -25,7 +21,7 @@ def separate_xml_names() -> None:
 class ThreadPool(ThreadPoolExecutor):
     """A pool whose jobs may work with XML."""
 
-    def submit(self, function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
+    def submit[**P, T](self, function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
         def run() -> T:
             separate_xml_names()  # before each job, because the thread can be older than the import of lxml
             return function(*args, **kwargs)

@@ -4,19 +4,16 @@
 """
 
 import ssl
-import sys
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.system.linux import memory_file
 
 _NO_FLAGS: Final = ssl.VERIFY_DEFAULT
-PYTHON_FLAGS: Final = (
-    ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN if sys.version_info >= (3, 13) else _NO_FLAGS
-)
-"""What the running Python adds by default: certificates must follow RFC 5280, and a trusted CA need not be a root."""
-CLUSTER_FLAGS: Final = PYTHON_FLAGS & ~ssl.VERIFY_X509_STRICT
-"""The verification flags for clusters: not strict, because their CAs often lack extensions that RFC 5280 requires."""
+PYTHON_FLAGS: Final = ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN
+"""What Python adds by default: certificates must follow RFC 5280, and a trusted CA need not be a root."""
+PRIVATE_CA_FLAGS: Final = PYTHON_FLAGS & ~ssl.VERIFY_X509_STRICT
+"""For the clusters, Git servers and endpoints of a site: not strict, as their CAs often lack what RFC 5280 requires."""
 
 
 def build_client_context(ca: bytes | Path | None, *, flags: ssl.VerifyFlags = _NO_FLAGS) -> ssl.SSLContext:

@@ -152,7 +152,7 @@ class AddressRules:
     allow: tuple[Network, ...] = field(default=())
 
     @classmethod
-    def from_cidrs(cls, networks: Iterable[str]) -> "AddressRules":
+    def from_cidrs(cls, networks: Iterable[str]) -> AddressRules:
         """Build the rules from a list of CIDRs.
 
         Raises:

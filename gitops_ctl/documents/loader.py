@@ -112,7 +112,7 @@ class Document:
     base: str = ""
     nulls: tuple[str, ...] = ()
     remarks: tuple[Diagnostic, ...] = ()
-    encrypted: "tuple[EncryptedValue, ...]" = ()
+    encrypted: tuple[EncryptedValue, ...] = ()
     is_converted: bool = False
 
     @property

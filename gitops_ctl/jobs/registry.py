@@ -38,12 +38,12 @@ class RegisteredKind:
     has_diff: bool = False
 
     @property
-    def description(self) -> "KindDescription":
+    def description(self) -> KindDescription:
         return _load_description(self)
 
 
 @cache
-def _load_description(kind: RegisteredKind) -> "KindDescription":
+def _load_description(kind: RegisteredKind) -> KindDescription:
     module = import_module(f"gitops_ctl.{kind.package}.job")
     description: KindDescription = getattr(module, kind.class_name)(kind.resource)
     return description
@@ -111,7 +111,7 @@ def find_kind(kind: GroupKind) -> RegisteredKind | None:
     return next((entry for entry in KINDS if entry.resource.gvk.group_kind == kind), None)
 
 
-def get_description(kind_name: str) -> "KindDescription":
+def get_description(kind_name: str) -> KindDescription:
     """Return the description for the `kind` of a row of `status`."""
     return next(entry for entry in KINDS if entry.resource.gvk.kind == kind_name).description
 

@@ -11,7 +11,7 @@ import random
 from collections import Counter
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, Generic, Literal, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Literal, Self
 
 import msgspec
 
@@ -52,7 +52,6 @@ IDLE_S: Final = 75.0
 """The idle timeout of a watch. Bookmarks arrive every 60 s, so a watch that is silent for longer is half-open."""
 
 
-T = TypeVar("T")
 EventType = Literal["ADDED", "MODIFIED", "DELETED", "BOOKMARK"]
 Propagation = Literal["Background", "Foreground", "Orphan"]
 
@@ -66,7 +65,7 @@ class ObjectListPage:
 
 
 @dataclass(frozen=True, slots=True)
-class ListResult(Generic[T]):
+class ListResult[T]:
     """A complete list in the server's order, and the resource version to watch from."""
 
     items: Sequence[T]
@@ -151,7 +150,7 @@ class KubeClient:
         """Return a random number in [0, 1), for jitter."""
         return self._transport.random()
 
-    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "KubeClient":
+    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> KubeClient:
         """Return a client for the same cluster with its own connections and no leader check. The caller enters it."""
         return KubeClient(
             self.config, component=component, clock=self.clock, limits=limits, random_fn=self._transport.random
@@ -195,7 +194,7 @@ class KubeClient:
         """
         try:
             binding = await self.find(f"/apis/{RBAC_GROUP}/v1/clusterrolebindings/{MANAGER_ACCOUNT}") or EMPTY
-        except (Forbidden, KindNotServed):
+        except Forbidden, KindNotServed:
             return SYSTEM_NAMESPACE
         accounts = (item for item in get_objects(binding, "subjects") if get_str(item, "name") == MANAGER_ACCOUNT)
         return next((get_str(item, "namespace") for item in accounts), "") or SYSTEM_NAMESPACE
@@ -247,7 +246,7 @@ class KubeClient:
             if not token:
                 return
 
-    async def collect(  # noqa: PLR0913  each is a parameter of the request
+    async def collect[T](  # noqa: PLR0913  each is a parameter of the request
         self,
         path: str,
         *,
@@ -300,7 +299,7 @@ class KubeClient:
         field_selector: str | None = None,
         account: str | None = None,
         metadata_only: bool = False,
-    ) -> AsyncGenerator[WatchEvent, None]:
+    ) -> AsyncGenerator[WatchEvent]:
         """Yield events after `resource_version` until the server ends the watch. Close with `aclosing`.
 
         Raises:
@@ -328,7 +327,7 @@ class KubeClient:
             response.close()
 
     async def _read_lines(
-        self, response: "aiohttp.ClientResponse", request: ApiRequest, *, idle_s: float
+        self, response: aiohttp.ClientResponse, request: ApiRequest, *, idle_s: float
     ) -> AsyncIterator[bytes]:
         splitter = LineSplitter()
         last_s = self.clock.boot_s()

@@ -31,7 +31,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_s
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.core.tls import CLUSTER_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
 from gitops_ctl.kube.exec_credential import EXEC_LIMIT_S, run_exec_plugin
 from gitops_ctl.kube.kubeconfig import (
     DATA_FIELDS,
@@ -325,7 +325,7 @@ def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
     for path in filter(None, (ca, certificate, key)):
         if not os.path.isfile(path):
             raise FileNotFoundError(f"{path} does not exist")
-    context = build_client_context(Path(ca) if ca else None, flags=CLUSTER_FLAGS)
+    context = build_client_context(Path(ca) if ca else None, flags=PRIVATE_CA_FLAGS)
     if certificate:
         context.load_cert_chain(certificate, key, password=_reject_encrypted_key)
     ca_digest = hashlib.sha256(Path(ca).read_bytes().strip()).hexdigest() if ca else ""

@@ -199,7 +199,7 @@ async def _discover_legacy(client: KubeClient, document: JsonObject) -> tuple[li
     for group, version in names:
         try:
             response = await client.get(f"/apis/{group}/{version}" if group else f"/api/{version}")
-        except (TransientError, KindNotServed):
+        except TransientError, KindNotServed:
             unavailable.append((group, version))
         else:
             resources += parse_legacy(response)

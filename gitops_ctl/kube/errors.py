@@ -210,7 +210,7 @@ class _ErrorResponse:
 def _parse_status(body: bytes) -> JsonObject:
     try:
         status_obj = json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return EMPTY
     return status_obj if isinstance(status_obj, dict) and status_obj.get("kind") == "Status" else EMPTY
 

@@ -96,7 +96,7 @@ def _build_environment(spec: JsonObject, request_spec: JsonObject) -> dict[str, 
 def _parse_credential(out: bytes, *, command: str, api_version: str) -> JsonObject:
     try:
         obj = json.loads(out) if len(out) <= OUTPUT_LIMIT_BYTES else EMPTY
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         obj = EMPTY
     if not isinstance(obj, dict) or obj.get("kind") != "ExecCredential" or obj.get("apiVersion") != api_version:
         raise _plugin_error(f"{command} printed no ExecCredential of {api_version}")

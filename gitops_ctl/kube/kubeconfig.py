@@ -71,7 +71,7 @@ class ClusterAddress:
     server: str
     authority: str = field(default="", repr=False)
 
-    def is_same_cluster(self, other: "ClusterAddress") -> bool:
+    def is_same_cluster(self, other: ClusterAddress) -> bool:
         """Return True for the same URL, or for another host name of a server with the same authority and path."""
         if self.server == other.server:
             return True
@@ -132,7 +132,7 @@ def read_cluster_addresses(paths: Iterable[Path]) -> dict[str, ClusterAddress]:
             contexts = {**_index_sections(config, entry_type="context"), **contexts}
             clusters = {**_index_sections(config, entry_type="cluster"), **clusters}
             current = current or get_str(config, "current-context")
-    except (Refused, OSError):
+    except Refused, OSError:
         return {}
 
     addresses = {}

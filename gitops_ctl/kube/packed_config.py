@@ -142,5 +142,5 @@ def _decode(data: bytes, shape: Any) -> Any:
     """Return the JSON value in `data`, or None if it is invalid or has another shape. The callers keep the text."""
     try:
         return msgspec.json.decode(data, type=shape)
-    except (ValueError, msgspec.MsgspecError, RecursionError):
+    except ValueError, msgspec.MsgspecError, RecursionError:
         return None

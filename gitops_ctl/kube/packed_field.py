@@ -3,11 +3,9 @@
 import base64
 import binascii
 import zlib
-from typing import Final, TypeVar
+from typing import Final
 
 import msgspec
-
-T = TypeVar("T")
 
 _FORMAT: Final = "1:"
 _MAX_DECODED_BYTES: Final = 64 << 20
@@ -28,15 +26,15 @@ def unpack_json(text: str, *, limit: int) -> bytes:
     decompressor = zlib.decompressobj()
     try:
         data = decompressor.decompress(base64.b64decode(text.removeprefix(_FORMAT), validate=True), limit + 1)
-    except (binascii.Error, zlib.error, ValueError):
+    except binascii.Error, zlib.error, ValueError:
         return b""
     # Only the end of the stream has the checksum.
     return data if decompressor.eof and len(data) <= limit else b""
 
 
-def unpack_record(text: str, record_type: type[T]) -> T | None:
+def unpack_record[T](text: str, record_type: type[T]) -> T | None:
     """Decode the text from `pack_record` as a `record_type`. Return None if it is damaged or from a newer version."""
     try:
         return msgspec.json.decode(unpack_json(text, limit=_MAX_DECODED_BYTES), type=record_type)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None

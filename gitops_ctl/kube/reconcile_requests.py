@@ -22,7 +22,7 @@ def make_request_token(clock: Clock) -> str:
     return f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
 
 
-async def request_comparisons(client: "KubeClient", paths: Iterable[str], token: str) -> None:
+async def request_comparisons(client: KubeClient, paths: Iterable[str], token: str) -> None:
     """Request a reconcile of the object at each API path, by setting its `requested-at` annotation to `token`.
 
     Objects that no longer exist are skipped. An object's status repeats `token` once the request is handled.

@@ -306,7 +306,7 @@ class HttpTransport:
 
     def _open(
         self, session: aiohttp.ClientSession | None, request: ApiRequest, authorization: str
-    ) -> "aiohttp.client._RequestContextManager":
+    ) -> aiohttp.client._RequestContextManager:
         if session is None:
             raise RuntimeError("the client is used outside of its context")
         headers = {"Accept": request.accept}
@@ -331,7 +331,7 @@ class HttpTransport:
         )
 
 
-def _create_keepalive_socket(address: "aiohttp.abc.AddrInfoType") -> socket.socket:  # type: ignore[name-defined]
+def _create_keepalive_socket(address: aiohttp.abc.AddrInfoType) -> socket.socket:  # type: ignore[name-defined]
     family, kind, protocol, _, _ = address
     sock = socket.socket(family, kind, protocol)
     sock.setblocking(False)

@@ -2,15 +2,13 @@
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Self, TypeVar
+from typing import TYPE_CHECKING, Final, Self
 
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,8 +40,8 @@ def with_preconditions(obj: JsonObject, change: JsonObject) -> JsonObject:
     return {**change, "metadata": {**get_object(change, "metadata"), **metadata}}
 
 
-async def retry_on_conflict(
-    client: "KubeClient", attempt: Callable[[], Awaitable[T]], policy: ConflictRetry = DEFAULT_RETRY
+async def retry_on_conflict[T](
+    client: KubeClient, attempt: Callable[[], Awaitable[T]], policy: ConflictRetry = DEFAULT_RETRY
 ) -> T:
     """Call `attempt` and return its result, retrying on a conflict as often and with the delays that `policy` says.
 

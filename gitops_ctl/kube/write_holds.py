@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 log = DeferredLogger(__name__)
 
 
-async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:
+async def fetch_hold(client: KubeClient, target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:
     """Read `syncs` from the API server, and return the suspension or pause that blocks writes to `target`, or None.
 
     `syncs` are the Syncs that own `target` and the object that writes to it. A Sync that is missing, or that the client
@@ -29,7 +29,7 @@ async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: Names
 
 
 async def fetch_holds(
-    client: "KubeClient", owners: Mapping[NamespacedName, Iterable[NamespacedName | None]]
+    client: KubeClient, owners: Mapping[NamespacedName, Iterable[NamespacedName | None]]
 ) -> dict[NamespacedName, WriteHold]:
     """Return the suspension or pause that blocks writes to each target, for those targets that are blocked.
 
@@ -48,7 +48,7 @@ async def fetch_holds(
     return holds
 
 
-async def _fetch_sync_holds(client: "KubeClient", sync: NamespacedName) -> SyncHolds:
+async def _fetch_sync_holds(client: KubeClient, sync: NamespacedName) -> SyncHolds:
     try:
         return SyncHolds.from_sync(await client.find(SYNC.path(*sync)) or EMPTY)
     except Forbidden as error:

@@ -27,6 +27,6 @@ def has_compared(config: JsonObject, text: str) -> bool:
         document = parse_source_text(text)
         stripes = [get_object(document, name) for name in document] if isinstance(document, Mapping) else []
         digests = [digest_sections(item, managed, aliases) for item in stripes if item.keys() >= set(managed)]
-    except (Refused, LookupError):  # the worker reports what is wrong with it
+    except Refused, LookupError:  # the worker reports what is wrong with it
         return False
     return get_str(config, "status", field) in digests

@@ -27,7 +27,7 @@ class ControllerIdentity:
     type: str
 
     @staticmethod
-    def from_object(obj: JsonObject) -> "ControllerIdentity":
+    def from_object(obj: JsonObject) -> ControllerIdentity:
         namespace, name, uid = (get_str(obj, "metadata", field) for field in ("namespace", "name", "uid"))
         return ControllerIdentity(namespace, name, uid, get_str(obj, "spec", "type"))
 
@@ -44,7 +44,7 @@ class WorkerBinding:
     descriptor_digest: str
 
     @staticmethod
-    def from_object(obj: JsonObject, descriptor_digest: str) -> "WorkerBinding":
+    def from_object(obj: JsonObject, descriptor_digest: str) -> WorkerBinding:
         generation = get_int(obj, "metadata", "generation")
         return WorkerBinding(ControllerIdentity.from_object(obj), generation, descriptor_digest)
 

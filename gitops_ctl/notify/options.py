@@ -71,7 +71,7 @@ class Endpoint(StrictModel):
     def _check_ca(cls, text: str) -> str:
         try:
             build_client_context(text.encode(errors="ignore"))
-        except (OSError, ValueError):
+        except OSError, ValueError:
             raise ValueError("must contain a PEM certificate: the text itself, not the name of a file") from None
         return text
 

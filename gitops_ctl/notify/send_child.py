@@ -23,7 +23,7 @@ from gitops_ctl.core.sandbox.limits import die_with_parent
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.tasks import run_loop
-from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
 
 _STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
 _SECONDS: Final = re.compile(r"[0-9]{1,6}")
@@ -54,7 +54,7 @@ async def _post_webhook(request: JsonObject) -> JsonObject:
     """
     url = parse_http_url(get_str(request, "webhook"))
     proxy = find_proxy(*get_origin(url), environment=os.environ)
-    tls = build_client_context(get_str(request, "ca").encode("ascii", "ignore") or None, flags=PYTHON_FLAGS)
+    tls = build_client_context(get_str(request, "ca").encode("ascii", "ignore") or None, flags=PRIVATE_CA_FLAGS)
     headers = {"Accept": "*/*", "Content-Type": "application/json"}
     headers.update({name: str(value) for name, value in get_object(request, "headers").items()})
     if url.user or url.password:

@@ -29,7 +29,7 @@ class BackupSchedule(msgspec.Struct, frozen=True):
     max_mib: int = DEFAULT_MIB
 
     @staticmethod
-    def load(system: SystemDirectory) -> "BackupSchedule | None":
+    def load(system: SystemDirectory) -> BackupSchedule | None:
         """Return the schedule of a system, or None if it has none; raises BlockedError if it is damaged."""
         try:
             return msgspec.json.decode((system.path / SCHEDULE_FILE).read_bytes(), type=BackupSchedule)
@@ -81,5 +81,5 @@ def read_last_backup(system: SystemDirectory) -> LastBackup | None:
     """Return the record of the last complete backup. One that cannot be read counts as no backup."""
     try:
         return msgspec.json.decode((system.path / _LAST_FILE).read_bytes(), type=LastBackup)
-    except (OSError, ValueError, msgspec.DecodeError):
+    except OSError, ValueError, msgspec.DecodeError:
         return None

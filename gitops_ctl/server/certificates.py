@@ -11,7 +11,6 @@ from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
-from typing import TypeVar
 
 import yaml
 from cryptography import x509
@@ -25,7 +24,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.system.private_file import write_private
 
-_Parsed = TypeVar("_Parsed")
 _Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 _CA_DAYS = 3650
 _LEAF_DAYS = 365
@@ -176,7 +174,7 @@ def write_ssh_key(path: Path) -> None:
     write_private(path, key.private_bytes(encoding, form, serialization.NoEncryption()))
 
 
-def _read(path: Path, parse: Callable[[bytes], _Parsed]) -> _Parsed:
+def _read[Parsed](path: Path, parse: Callable[[bytes], Parsed]) -> Parsed:
     """Read a key or certificate file that is kept across restarts, and return the result of `parse`.
 
     Raises:

@@ -211,7 +211,7 @@ def _check_certificates(directory: SystemDirectory, now: datetime) -> Iterator[S
     for name in ("ca", "etcd-ca", "kube-apiserver", "etcd", "admin"):
         try:
             begin, end = read_validity(directory.certs / f"{name}.crt")
-        except (GitopsError, OSError):
+        except GitopsError, OSError:
             yield SystemProblem("certificates", True, f"{name}.crt is missing or damaged", f"remove it; {fix}")
             continue
         if not begin <= now < end - _EXPIRY_WARNING:

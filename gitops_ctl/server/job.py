@@ -66,7 +66,7 @@ class SupervisorJob(SupervisorOptions):
         return json.dumps(asdict(self), default=str)
 
     @staticmethod
-    def from_json(text: str) -> "SupervisorJob":
+    def from_json(text: str) -> SupervisorJob:
         """Rebuild a job from the JSON text of `to_json`."""
         data = json.loads(text)
         paths = data["binaries"]

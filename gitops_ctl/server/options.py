@@ -48,7 +48,7 @@ class SystemOptions:
     endpoints: bytes | None = field(default=None, repr=False)
 
     @staticmethod
-    def load(directory: SystemDirectory) -> "SystemOptions":
+    def load(directory: SystemDirectory) -> SystemOptions:
         """Return the options in a system's `options.json`. Keys of a later release are ignored.
 
         Without the file, return the defaults, with `devices` set if exactly one namespace has a worker's directory.
@@ -72,7 +72,7 @@ class SystemOptions:
             ) from error
         return options
 
-    def with_default_history(self, earlier: "SystemOptions") -> "SystemOptions":
+    def with_default_history(self, earlier: SystemOptions) -> SystemOptions:
         """Return the options with the local history on, if `history` is unset and `devices` is new since `earlier`.
 
         That is, `devices` is set here and was empty there. Otherwise they are returned unchanged.

@@ -151,7 +151,7 @@ def rotate_log(path: Path) -> None:
         os.truncate(path, 0)
 
 
-async def cancel_task(task: "asyncio.Task[None] | None") -> None:
+async def cancel_task(task: asyncio.Task[None] | None) -> None:
     """Cancel a task and wait for its end, without raising its exception. None does nothing."""
     if task is not None:
         task.cancel()
@@ -251,7 +251,7 @@ class ProcessGroup:
             self._last_exits[ended.name] = ended.cause
 
     async def _try_restart(
-        self, index: int, ended: "asyncio.Task[ProcessExit]", on_restart: Callable[[ProcessExit], None]
+        self, index: int, ended: asyncio.Task[ProcessExit], on_restart: Callable[[ProcessExit], None]
     ) -> bool:
         """Start a process that has exited again, unless that is done already, and call `on_restart`.
 

@@ -86,7 +86,7 @@ def default_directory() -> Path:
     return get_state_home() / "local"
 
 
-def find_system() -> "SystemDirectory":
+def find_system() -> SystemDirectory:
     """Return the state directory of the systemd service if it is installed, else that of the default local system."""
     return SystemDirectory(SERVER_DIRECTORY if SERVER_UNIT.exists() else default_directory())
 

@@ -76,7 +76,7 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
 
 def _build_system(
     job: SupervisorJob, directory: SystemDirectory, clock: Clock
-) -> "tuple[ProcessSystem | KindManager, AbstractAsyncContextManager[None]]":
+) -> tuple[ProcessSystem | KindManager, AbstractAsyncContextManager[None]]:
     """Return the system of a job, and the context that announces its trouble."""
     if job.binaries is not None:
         system = ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))

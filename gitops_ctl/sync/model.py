@@ -209,7 +209,7 @@ class HeldObject:
     line: int = 0
     reason: str = ""
     recreate_uid: str = ""
-    consent: "DueConsent | None" = None
+    consent: DueConsent | None = None
 
     @property
     def effective_reason(self) -> str:

@@ -288,7 +288,7 @@ class SyncReconciler:
 
         try:
             outcome, requeue_after_s = await finalize(self._deps, sync, sync_state, obj=obj)
-        except (LeadershipLost, Conflict, InternalError):
+        except LeadershipLost, Conflict, InternalError:
             raise
         except GitopsError as error:
             await self._write_status(sync, obj, SyncOutcome(problem=_to_ready_problem(error)))

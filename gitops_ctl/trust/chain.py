@@ -319,7 +319,7 @@ class _RangeVerification:
 
         try:
             pin = f"spec.trust.root {{commit: {tip}, policyDigest: {self._policies.get(tip).digest}}}"
-        except (NotFound, Refused):
+        except NotFound, Refused:
             pin = f"spec.trust.root with the commit {tip} and the digest of its policy, which must be fixed first"
         return f"{restore}, or pin {pin}"
 
@@ -537,7 +537,7 @@ class _RangeVerification:
         if self._accepted is not None:
             try:
                 digest = self._policies.get(self._accepted).digest
-            except (NotFound, Refused):
+            except NotFound, Refused:
                 digest = ""
 
         return RangeVerdict(

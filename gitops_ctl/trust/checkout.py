@@ -44,7 +44,7 @@ class Checkout:
         """
         try:
             result, _ = self.repository.resolve_refish(text)
-        except (KeyError, ValueError, pygit2.GitError):
+        except KeyError, ValueError, pygit2.GitError:
             hint = "create a commit first" if text == "HEAD" else "fetch it, or choose another from `git log`"
             raise NotFound(f"commit {text!r} not found in {self.path}", subject=str(self.path), hint=hint) from None
         return str(result.id)

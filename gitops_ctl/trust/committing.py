@@ -116,7 +116,7 @@ def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
     try:
         entries = read_key_entries(NamedKey("", setting), warn=lambda _text: None)  # only OpenPGP keys have warnings
         key = parse_key_line(get_str(entries[0], "ssh"))
-    except (Refused, ValueError):
+    except Refused, ValueError:
         return None
     if key.blob not in policy.keys.ssh:
         raise CommitRefused(

@@ -71,7 +71,7 @@ class Provenance:
     void: Mapping[tuple[DocumentKey, str], str] = field(default_factory=dict)
     lost: frozenset[tuple[DocumentKey, str]] = frozenset()
     root: str = field(default="", compare=False)
-    request: "RangeRequest | None" = field(default=None, compare=False, repr=False)
+    request: RangeRequest | None = field(default=None, compare=False, repr=False)
     authority: Authority = field(default_factory=Authority)
     removals: Mapping[DocumentKey, PatchRemoval] = field(default_factory=dict)
 

@@ -61,7 +61,7 @@ class ReviewBranches:
     is_main_known: bool = True
 
     @classmethod
-    def find(cls, checkout: Checkout, *, followed: Sequence[str] = (), is_local: bool = False) -> "ReviewBranches":
+    def find(cls, checkout: Checkout, *, followed: Sequence[str] = (), is_local: bool = False) -> ReviewBranches:
         """Find the main branch and the remote of a checkout.
 
         Args:

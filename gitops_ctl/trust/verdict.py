@@ -79,7 +79,7 @@ class CommitRefused(Refused):
         code: ErrorCode,
         commit: str,
         hint: str = "",
-        details: "RejectionDetails | None" = None,
+        details: RejectionDetails | None = None,
     ) -> None:
         super().__init__(message, code=code, subject=commit, hint=hint)
         self.commit = commit

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -13,14 +13,13 @@ from gitops_ctl.web.reader import ClusterState, ViewReader
 PAGE_SIZE: Final = 100
 _MAX_DIGITS: Final = 9
 
-T = TypeVar("T")
 _READINESS_ORDER: Final = {"False": 0, "True": 2}
 
 Values = Mapping[str, object]
 
 
 @dataclass(frozen=True, slots=True)
-class ListPage(Generic[T]):
+class ListPage[T]:
     """One page of the rows that match `text`. `number` starts at 1, and `total` counts the rows of all pages.
 
     `order` is the value of `sort` in the query, for a list that can be sorted.
@@ -34,7 +33,7 @@ class ListPage(Generic[T]):
     order: str = ""
 
 
-def select_matches(rows: Sequence[T], text: str, describe: Callable[[T], str]) -> Sequence[T]:
+def select_matches[T](rows: Sequence[T], text: str, describe: Callable[[T], str]) -> Sequence[T]:
     """Return the rows whose description, from `describe`, contains each word of `text`, ignoring case."""
     if not (words := text.casefold().split()):
         return rows
@@ -42,7 +41,7 @@ def select_matches(rows: Sequence[T], text: str, describe: Callable[[T], str]) -
     return [row for row, description in described if all(word in description for word in words)]
 
 
-def select_page(rows: Sequence[T], query: Mapping[str, str], describe: Callable[[T], str]) -> ListPage[T]:
+def select_page[T](rows: Sequence[T], query: Mapping[str, str], describe: Callable[[T], str]) -> ListPage[T]:
     """Filter the rows by the query's `q`, and return the page that its `page` names.
 
     `describe` returns the text that is searched. An invalid page number means 1, and one past the end the last page.

@@ -28,7 +28,7 @@ def read_asset(name: str) -> str:
 
 
 @functools.cache
-def _build_environment() -> "jinja2.Environment":
+def _build_environment() -> jinja2.Environment:
     import jinja2  # noqa: PLC0415 - only pages need it
 
     environment = jinja2.Environment(

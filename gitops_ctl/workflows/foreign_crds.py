@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 
-async def has_foreign_crd(client: "KubeClient", resource: Resource) -> bool:
+async def has_foreign_crd(client: KubeClient, resource: Resource) -> bool:
     """Return True if the cluster has another program's CRD for one of our kinds.
 
     A tenant or a scheduled backup may not read CRDs. They get False, since too many objects are better than too few.
@@ -21,6 +21,6 @@ async def has_foreign_crd(client: "KubeClient", resource: Resource) -> bool:
 
     try:
         crd = await client.find(f"{CRDS_PATH}/{resource.plural}.{group}", metadata_only=True)
-    except (Forbidden, NotFound):
+    except Forbidden, NotFound:
         return False
     return crd is not None and not is_own_crd(crd)

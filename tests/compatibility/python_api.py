@@ -6,6 +6,7 @@ import dataclasses
 import importlib
 import inspect
 import re
+from annotationlib import Format, get_annotations
 from collections.abc import Iterator
 from functools import cached_property
 from pathlib import Path
@@ -49,7 +50,9 @@ def list_python_api() -> Iterator[str]:
 def describe_member(value: Any, path: str, members: list[str] | None = None) -> Iterator[str]:
     yield path
     if inspect.isfunction(value):
-        for position, parameter in enumerate(inspect.signature(value).parameters.values()):
+        for position, parameter in enumerate(
+            inspect.signature(value, annotation_format=Format.FORWARDREF).parameters.values()
+        ):
             slot = "keyword" if parameter.kind is parameter.KEYWORD_ONLY else position
             yield f"{path}({parameter.name}) {slot}{'' if parameter.default is parameter.empty else ' optional'}"
     elif inspect.isclass(value):
@@ -68,9 +71,9 @@ def list_signature_types(value: Any, members: list[str] | None = None) -> Iterat
     if isinstance(value, property | cached_property):
         yield from list_signature_types(value.fget if isinstance(value, property) else value.func)
     elif inspect.isfunction(value) or (inspect.isclass(value) and members is None):
-        for annotation in inspect.get_annotations(value).values():
+        for annotation in get_annotations(value, format=Format.FORWARDREF).values():
             yield from re.findall(r"gitops_ctl[\w.]*\.(\w+)", repr(annotation))
-            # An annotation in quotes names its types without their modules.
+            # A type that is imported only for the type checker is named without its module.
             quoted = [annotation] if isinstance(annotation, str) else re.findall(r"Ref\('(.*?)'", repr(annotation))
             yield from set(re.findall(r"\b[A-Z]\w+", " ".join(quoted))) - _NOT_OURS
 

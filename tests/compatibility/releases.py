@@ -29,7 +29,7 @@ def _drop_new_fields(value: Any, stored: Any) -> Any:
     if isinstance(value, dict) and isinstance(stored, dict):
         return {key: _drop_new_fields(value[key], stored[key]) for key in value if key in stored}
     if isinstance(value, list) and isinstance(stored, list) and len(value) == len(stored):
-        return list(map(_drop_new_fields, value, stored))
+        return list(map(_drop_new_fields, value, stored, strict=False))
     return value
 
 

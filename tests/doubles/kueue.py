@@ -95,7 +95,7 @@ class KueueStandIn:
             if "deletionTimestamp" not in queue["metadata"]:
                 yield from _status_of(view, queue)
 
-    def _workload(self, view: "View", workload: Tree) -> Iterator[Write]:
+    def _workload(self, view: View, workload: Tree) -> Iterator[Write]:
         queue = view.queue_of(workload)
         policy = queue["spec"].get("stopPolicy", "None") if queue else ""
         if view.admitted_queue(workload):
@@ -112,7 +112,7 @@ class KueueStandIn:
         else:
             yield from self._schedule(view, workload, queue)
 
-    def _schedule(self, view: "View", workload: Tree, queue: Tree) -> Iterator[Write]:
+    def _schedule(self, view: View, workload: Tree, queue: Tree) -> Iterator[Write]:
         assigned, problem = assignment(view, workload, queue)
         if problem:
             yield from _pending(view, workload, "Pending", f"couldn't assign flavors to pod set {problem}")

@@ -146,7 +146,7 @@ class DirectShell:
         if fault:
             raise ScpRefused("SCP failed: the device closed the session")
 
-    async def read_file(self, path: str) -> AsyncGenerator[bytes, None]:
+    async def read_file(self, path: str) -> AsyncGenerator[bytes]:
         self._connect("get")
         content = flash.read_file(self._device.read(), path)
         if content is None:

@@ -18,7 +18,7 @@ PEER = "203.0.113.1"
 class LastPeer(BgpPeer):
     """The core accepts either AS from two switches, and only the old one from whichever is changed last."""
 
-    changed: list["LastPeer"]
+    changed: list[LastPeer]
 
     def configure(self, native):
         super().configure(native)

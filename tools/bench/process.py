@@ -40,7 +40,7 @@ class Usage:
     cpu_s: float
     peak_mib: float
 
-    def __sub__(self, before: "Usage") -> "Usage":
+    def __sub__(self, before: Usage) -> Usage:
         return Usage(self.cpu_s - before.cpu_s, self.peak_mib - before.peak_mib)
 
 

@@ -21,8 +21,6 @@ from gitops_ctl.server.processes import build_child_argv
 from gitops_ctl.sync.render.programs import HELM, KUSTOMIZE, find_installed
 
 _SOURCE = Path(__file__).parents[2] / "gitops_ctl"
-# What runs on another version of Python only.
-_OTHER_PYTHON = ("backports",) if sys.version_info >= (3, 14) else ("compression",)
 _CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {}\n"
 
 
@@ -39,7 +37,7 @@ def check_imports(package: Path) -> None:
     for source in sorted(package.rglob("*.py")):
         import_module(".".join(source.relative_to(package.parent).with_suffix("").parts).removesuffix(".__init__"))
         for name, members in list_imports(source):
-            if name.partition(".")[0] not in (package.name, "_typeshed", *_OTHER_PYTHON):
+            if name.partition(".")[0] not in (package.name, "_typeshed"):
                 module = import_module(name)
                 for member in members:
                     if not hasattr(module, member):

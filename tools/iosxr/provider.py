@@ -19,7 +19,7 @@ class Attribute:
     """An attribute, or a resource. The path of a resource has `%s` for each of its `is_key` attributes."""
 
     path: str
-    members: dict[str, "Attribute"]
+    members: dict[str, Attribute]
     is_key: bool = False
     is_secret: bool = False
     choices: tuple[str, ...] = ()

@@ -33,10 +33,10 @@ class _Group:
     key: Key
     steps: tuple[Step, ...] | None
     tests: Tests = ALWAYS
-    groups: dict[tuple[Key, tuple[Step, ...] | None, Tests], "_Group"] = field(default_factory=dict)
+    groups: dict[tuple[Key, tuple[Step, ...] | None, Tests], _Group] = field(default_factory=dict)
     rows: dict[Key | None, list[Write]] = field(default_factory=dict)
 
-    def enter(self, key: Key, steps: tuple[Step, ...] | None, tests: Tests = ALWAYS) -> "_Group":
+    def enter(self, key: Key, steps: tuple[Step, ...] | None, tests: Tests = ALWAYS) -> _Group:
         return self.groups.setdefault((key, steps, tests), _Group(key, steps, tests))
 
     def list_paths(self) -> Iterable[tuple[Step, ...]]:

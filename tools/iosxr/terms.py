@@ -20,7 +20,7 @@ class Test(NamedTuple):
     operands: tuple[str, ...] = ()
     negated: bool = False
 
-    def negate(self) -> "Test":
+    def negate(self) -> Test:
         return self._replace(negated=not self.negated)
 
 
@@ -54,7 +54,7 @@ class Position:
 
 @dataclass(frozen=True)
 class Text:
-    parts: tuple["Constant | Reference | Position", ...]
+    parts: tuple[Constant | Reference | Position, ...]
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ class Failure:
 
 @dataclass(frozen=True, eq=False)
 class Record:
-    members: Mapping[str, Callable[[], "Cases"]]
+    members: Mapping[str, Callable[[], Cases]]
 
 
 class Element(NamedTuple):
@@ -87,8 +87,8 @@ class Element(NamedTuple):
 
     loops: tuple[Key, ...]
     tests: Tests
-    value: "Term"
-    label: Callable[[], "Cases"] | None = None
+    value: Term
+    label: Callable[[], Cases] | None = None
 
 
 @dataclass(frozen=True, eq=False)

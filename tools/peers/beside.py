@@ -66,7 +66,7 @@ async def _wait_for_exit(
     return first
 
 
-async def _escalate(process: asyncio.subprocess.Process, end: "asyncio.Future[int]", *, grace_s: float) -> None:
+async def _escalate(process: asyncio.subprocess.Process, end: asyncio.Future[int], *, grace_s: float) -> None:
     """Wait until the command ended: first by itself, then asked to terminate, then killed."""
     for last in (process.terminate, process.kill):
         await asyncio.wait({end}, timeout=grace_s)

@@ -25,7 +25,7 @@ RELEASED_IMAGE = "localhost/gitops-ctl:released"
 RELEASE = "6777c695c"
 """The commit that the upgrade test starts from."""
 
-_SUITE = "bookworm"
+_SUITE = "forky"  # the first Debian with Python 3.14
 # As in the official slim image, there is no git, ssh or compiler that could hide a missing dependency.
 _BASE_PACKAGES = (
     "base-files,base-passwd,bash,ca-certificates,coreutils,dash,findutils,grep,libc-bin,libstdc++6,netbase,sed,tzdata,"
@@ -123,7 +123,7 @@ class Buildah:
 
 
 async def ensure_base_image() -> Path:
-    """Return the archive of the stand-in for `python:3.11-slim`, making it unless it is cached."""
+    """Return the archive of the stand-in for `python:3.14-slim`, making it unless it is cached."""
     archive = _get_cache() / f"base-{_BASE_KEY}.tar"
     async with _fill_cache(archive) as work:
         if work:

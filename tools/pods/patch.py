@@ -14,7 +14,7 @@ from pathlib import Path
 from tools.pods.commands import ROOT
 from tools.pods.images import CURRENT_IMAGE
 
-_PACKAGE = "opt/gitops-ctl/lib/python3.11/site-packages/gitops_ctl"
+_PACKAGE = "opt/gitops-ctl/lib/python3.14/site-packages/gitops_ctl"
 _MEDIA = "application/vnd.oci.image"
 
 

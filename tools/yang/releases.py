@@ -17,7 +17,7 @@ READ_RELEASES = tuple(release for release in RELEASES if release != release_26.R
 class MergedNode:
     """The nodes that have one path, by release, the newest first."""
 
-    parent: "MergedNode | None"
+    parent: MergedNode | None
     by_release: dict[str, SchemaNode]
     facts: YangFacts = FACTS
 
@@ -50,7 +50,7 @@ class MergedNode:
         ]
 
     @cached_property
-    def children(self) -> dict[str, "MergedNode"]:
+    def children(self) -> dict[str, MergedNode]:
         children: dict[str, MergedNode] = {}
         names: dict[tuple[str, str], str] = {}
         for release, node in self.by_release.items():

@@ -29,10 +29,10 @@ _SKIPPED = {"description", "reference", "revision", "must", "when", "contact", "
 class Statement:
     keyword: str
     argument: str
-    parent: "Statement | None"
-    children: list["Statement"] = field(default_factory=list)
+    parent: Statement | None
+    children: list[Statement] = field(default_factory=list)
 
-    def find_all(self, keyword: str) -> list["Statement"]:
+    def find_all(self, keyword: str) -> list[Statement]:
         return [child for child in self.children if child.keyword == keyword]
 
     def get(self, keyword: str) -> str | None:
@@ -42,7 +42,7 @@ class Statement:
         return next((item.argument for item in self.file.find_all("import") if item.get("prefix") == prefix), None)
 
     @property
-    def file(self) -> "Statement":
+    def file(self) -> Statement:
         return self if self.parent is None else self.parent.file
 
     @property
@@ -137,7 +137,7 @@ class Modules:
         return frozenset(platform for platform, modules in self.module_sets.items() if module in modules)
 
     @cached_property
-    def native(self) -> "SchemaNode":
+    def native(self) -> SchemaNode:
         """With the other top-level nodes as children, as gitops_ctl/devices/drivers/iosxe/config/roots.py has them."""
         changes = self.list_changes()
 
@@ -165,7 +165,7 @@ class Place(NamedTuple):
 class SchemaNode:
     modules: Modules
     statement: Statement
-    parent: "SchemaNode | None"
+    parent: SchemaNode | None
     place: Place
 
     @property
@@ -200,7 +200,7 @@ class SchemaNode:
         return found
 
     @cached_property
-    def children(self) -> dict[str, "SchemaNode"]:
+    def children(self) -> dict[str, SchemaNode]:
         """By name. Of two siblings with one name, the later or obsolete one is `module:name`."""
         nodes = list(self._expand_body(self.statement, self.place._replace(cases=())))
         children: dict[str, SchemaNode] = {}
@@ -209,7 +209,7 @@ class SchemaNode:
             children[prefixed if node.name in children else node.name] = node
         return children
 
-    def _expand_body(self, owner: Statement, place: Place) -> Iterator["SchemaNode"]:
+    def _expand_body(self, owner: Statement, place: Place) -> Iterator[SchemaNode]:
         choice = owner.argument if owner.keyword == "choice" else ""
         yield from self._expand(owner, place, choice)
         for change in place.changes:
@@ -220,7 +220,7 @@ class SchemaNode:
                     change.statement, place._replace(module=change.module, platforms=platforms), choice
                 )
 
-    def _expand(self, owner: Statement, place: Place, choice: str) -> Iterator["SchemaNode"]:
+    def _expand(self, owner: Statement, place: Place, choice: str) -> Iterator[SchemaNode]:
         for statement in owner.children:
             if statement.keyword == "uses":
                 grouping = self.modules.find_definition("grouping", statement)

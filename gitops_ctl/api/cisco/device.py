@@ -94,7 +94,7 @@ class Gnoi(OpenCiscoModel):
 class XeOptions(OpenCiscoModel):
     """Options of the XE driver."""
 
-    gnoi: "XeGnoi | None" = None
+    gnoi: XeGnoi | None = None
 
 
 class XeGnoi(OpenCiscoModel):

@@ -97,7 +97,7 @@ class LiveState:
 class LiveStateReader:
     """Reads the live state for one check. It is complete only if `denied` has nothing to describe."""
 
-    def __init__(self, client: "KubeClient", source: NamespacedName, denied: "DeniedReads") -> None:
+    def __init__(self, client: KubeClient, source: NamespacedName, denied: DeniedReads) -> None:
         self._denied = denied
         self._client = client
         self._source = source
@@ -263,7 +263,7 @@ class LiveStateReader:
         return msgspec.Raw(data)
 
 
-def list_scheduling_files(report: "PullReport") -> tuple[str, ...]:
+def list_scheduling_files(report: PullReport) -> tuple[str, ...]:
     """Return the files of the sources, queues and snapshots for which a report asks for the Nodes."""
     wanted = {(kind, name) for kind, _, name in report.wanted_objects if kind in _SCHEDULING_DOCUMENTS}
     return tuple(file for (_, kind, _, name), file in report.applied if (kind, name) in wanted)

@@ -65,7 +65,7 @@ class ShardedControllers:
         syncs.wrap(lambda inner: partial(self._syncs.reconcile, partial(self._reconcile_sync, inner)))
         coordinator.listener = self
 
-    async def run(self, *, until: Iterable["asyncio.Task[Any]"]) -> None:
+    async def run(self, *, until: Iterable[asyncio.Task[Any]]) -> None:
         """Run the controllers until one of them or of the `until` tasks ends, then let running reconciles finish."""
         controllers = self._controllers
         is_elected = self._coordinator.fleet.leading

@@ -95,8 +95,8 @@ class VerdictController(ManagedController):
 
     def add_fleet(
         self,
-        devices: "ManagedTopologyController",
-        configs: "ConfigController",
+        devices: ManagedTopologyController,
+        configs: ConfigController,
         trim: Callable[[JsonObject], JsonObject],
     ) -> None:
         """Judge the devices and rollouts too, and let the grants carry verdicts. `trim` cuts a rollout for its cache."""
@@ -157,7 +157,7 @@ class VerdictController(ManagedController):
             await patch_status(
                 client, resource.path(*key), read, patch, manager=FIELD_MANAGER_VERDICT, metadata_only=True
             )
-        except (Conflict, NotFound):
+        except Conflict, NotFound:
             recheck_s = _RETRY_S  # the watch usually brings the newer object before that
         return recheck_s
 

@@ -226,7 +226,7 @@ def _load_accepted(root: Path, revision: str) -> AcceptedVersion:
     base = Path(repository.workdir).resolve()
     path = "" if base == root else root.relative_to(base).as_posix()
 
-    def read() -> "DocumentSet":
+    def read() -> DocumentSet:
         with ObjectStore.open(Path(repository.path)) as store:
             return load_per_sync(store, tree=tree, root=path)
 

@@ -236,7 +236,7 @@ def _print_plan(plan: ValuesPlan, diff: list[str]) -> None:
 
 def _build_result(plan: ValuesPlan, target: Mode, diff: list[str]) -> CommandResult:
     location = plan.location
-    data: JsonObject = {
+    data: dict[str, JsonValue] = {
         "target": target,
         "shape": plan.shape,
         "place": None

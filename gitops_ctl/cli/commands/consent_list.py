@@ -42,7 +42,7 @@ def list_consents(*, target: ClusterTarget, output: OutputFormat) -> None:
         echo(f"warning: you may not list {format_list(unread)}, so more may wait", err=True)
 
 
-def _list_waiting(live: "LiveObjects") -> Iterator[JsonObject]:
+def _list_waiting(live: LiveObjects) -> Iterator[JsonObject]:
     for _, obj, verdict in judge_objects(live):
         commands = list(_list_commands(verdict))
         if verdict.consents or commands:

@@ -80,7 +80,7 @@ def consent_waiting(*, only: tuple[str, ...], no_check: bool, directory: Path, t
     return EXIT_CHANGED
 
 
-def _show_waiting(work: "WaitingWork", kinds: Collection[str]) -> Iterator[ConfigAnnotation]:
+def _show_waiting(work: WaitingWork, kinds: Collection[str]) -> Iterator[ConfigAnnotation]:
     """Print what waits for these kinds of consent, and yield the annotations that give them."""
     if "outage" in kinds and (report := work.judge_outages()).held:
         echo(*report.describe())
@@ -96,7 +96,7 @@ def _show_waiting(work: "WaitingWork", kinds: Collection[str]) -> Iterator[Confi
             yield ConfigAnnotation(plan.version.path, plan.version.name, annotation, plan.digest)
 
 
-def _show_plans(plans: Sequence["WaitingPlan"], risk: str) -> None:
+def _show_plans(plans: Sequence[WaitingPlan], risk: str) -> None:
     if not plans:
         return
     from gitops_ctl.cli.nac.diff_output import print_diffs  # noqa: PLC0415 - they load the drivers

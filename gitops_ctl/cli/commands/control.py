@@ -158,7 +158,7 @@ async def set_suspend_and_report(target: ClusterTarget, *, ref: ObjectRef, value
         )
 
 
-async def set_suspend(client: "KubeClient", *, ref: ObjectRef, value: bool) -> JsonObject:
+async def set_suspend(client: KubeClient, *, ref: ObjectRef, value: bool) -> JsonObject:
     """Set `spec.suspend` on an object, give up this client's field ownership of it, and return the object.
 
     If this client kept the field, every later commit that sets another value would be held with a conflict.
@@ -225,7 +225,7 @@ def _is_writing(config: JsonObject) -> bool:
     return phase in ("Applying", "Verifying") or reason in _WRITING_REASONS
 
 
-async def _lacks_secret(client: "KubeClient", ref: ObjectRef) -> bool:
+async def _lacks_secret(client: KubeClient, ref: ObjectRef) -> bool:
     if ref.kind not in DEVICE_CONFIGS:
         return False
     from gitops_ctl.devices.config.explain.live_config import LiveConfig  # noqa: PLC0415 - slow to import

@@ -71,7 +71,7 @@ def diagnose(*, device: str, words: tuple[str, ...], timeout: int, target: Clust
 
 
 async def run_operation(
-    client: "KubeClient", *, ref: ObjectRef, command: str, limit_s: float, kind: str = "ShowCommand"
+    client: KubeClient, *, ref: ObjectRef, command: str, limit_s: float, kind: str = "ShowCommand"
 ) -> JsonObject:
     """Have the network worker run `command` on the device `ref`, and return the DeviceOperation once it has ended.
 
@@ -103,7 +103,7 @@ async def run_operation(
     return operation
 
 
-async def _create_operation(client: "KubeClient", ref: ObjectRef, kind: str, command: str) -> JsonObject:
+async def _create_operation(client: KubeClient, ref: ObjectRef, kind: str, command: str) -> JsonObject:
     gvk = DEVICE_OPERATION.gvk
     spec: JsonObject = {
         "deviceRef": {"name": ref.name},

@@ -61,7 +61,7 @@ def pause(*, devices: tuple[str, ...], duration: timedelta | None, reason: str, 
 
 
 async def _pause(
-    client: "KubeClient", *, namespace: str, names: Sequence[str], duration: timedelta | None, reason: str
+    client: KubeClient, *, namespace: str, names: Sequence[str], duration: timedelta | None, reason: str
 ) -> int:
     scope, user = await asyncio.gather(read_scope(client, namespace), fetch_user_info(client))
     selected = scope.select(names)

@@ -7,7 +7,7 @@ it needs a review, it is pushed to a proposal branch instead.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 from pygit2.enums import DiffOption
@@ -40,7 +40,6 @@ from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _STASH_HINT: Final = "commit or stash your changes first"
 _MAX_LISTED: Final = 100
 """Commits named in the message, which must stay below the size limit of a commit."""
@@ -57,7 +56,9 @@ def recover() -> None:
     """
 
 
-def _add_options(function: _FunctionT) -> _FunctionT:
+def _add_options[FunctionT: Callable[..., object]](
+    function: FunctionT,
+) -> FunctionT:
     for option in (
         directory_option,
         policy_path_option,

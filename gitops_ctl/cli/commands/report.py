@@ -61,7 +61,7 @@ def report(*, file: Path | None, target: ClusterTarget) -> None:
     echo(f"written to {file}", err=True)
 
 
-async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObject:
+async def fetch_report_state(client: KubeClient, *, namespace: str) -> JsonObject:
     """Fetch the data of the HTML report: summaries of the objects, and the newest Events, with credentials redacted.
 
     Raises:

@@ -48,7 +48,7 @@ def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
     run_async(set_suspend_and_report(target, ref=ref, value=False))
 
 
-async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePreview:
+async def _preview_sync(client: KubeClient, *, ref: ObjectRef) -> ResumePreview:
     async with suggest_existing_names(client, ref):
         sync = await client.get(ref.path)
     before = {NamespacedName(ref.namespace, ref.name): SyncHolds.from_sync(sync)}
@@ -57,7 +57,7 @@ async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePrevie
     return await preview_resume(client, namespace, scope, before, lambda holds: replace(holds, suspended=None))
 
 
-async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequence[str], yes: bool) -> None:
+async def _resume_devices(client: KubeClient, *, namespace: str, names: Sequence[str], yes: bool) -> None:
     scope = await read_scope(client, namespace)
     now = client.clock.wall()
     # A Sync keeps its pause after a device has left, or was renamed.

@@ -103,7 +103,7 @@ def _describe_uses(key: str, uses: Sequence[SecretUse], listed: Sequence[SecretU
     return f"No device uses this key yet.{known}"
 
 
-async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequence[SecretUse], value: str) -> None:
+async def _require_same_login(client: KubeClient, namespace: str, uses: Sequence[SecretUse], value: str) -> None:
     """Raise Refused if storing `value` would change the password with which the worker logs in to a device.
 
     The device would roll that change back. If the user may not read the stored logins, only print a note.
@@ -126,7 +126,7 @@ async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequen
         )
 
 
-async def _describe_writes(client: "KubeClient", namespace: str, uses: Sequence[SecretUse]) -> list[str]:
+async def _describe_writes(client: KubeClient, namespace: str, uses: Sequence[SecretUse]) -> list[str]:
     """Return lines that say which devices of `uses` get a new secret value now, and what the others wait for."""
     device_syncs = await list_owners(client, DEVICE, namespace)
     owners = {NamespacedName(namespace, use.device): use.sync for use in uses}
@@ -185,7 +185,7 @@ def _read_value(key: str, file: BinaryIO | None) -> bytes:
 
 
 async def _store_and_announce(
-    client: "KubeClient", secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
+    client: KubeClient, secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
 ) -> None:
     """Store a value in the Secret, and ask the worker to compare each unpaused configuration in `uses` with its device.
 

@@ -63,12 +63,12 @@ def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
         return run_async(_run_status(target, watch=watch, form=output))
 
 
-async def show_status(client: "KubeClient", *, namespace: str) -> None:
+async def show_status(client: KubeClient, *, namespace: str) -> None:
     """Print the status table once."""
     _print_table(*await fetch_status(client, namespace=namespace), form=OutputFormat.TABLE, repaint=False)
 
 
-async def fetch_status(client: "KubeClient", *, namespace: str) -> tuple[list[JsonObject], list[str]]:
+async def fetch_status(client: KubeClient, *, namespace: str) -> tuple[list[JsonObject], list[str]]:
     """Return a summary of every object that `status` shows, and the kinds that the user may not list."""
     live = await fetch_live_objects(client, namespace)
     return list_rows(locate_values(live)), list_unread(live)
@@ -101,7 +101,7 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
             await clock.sleep(_REFRESH_S)
 
 
-def _warn_of_expiring_login(client: "KubeClient") -> None:
+def _warn_of_expiring_login(client: KubeClient) -> None:
     from gitops_ctl.notify.trouble.expiry import find_own_login_trouble  # noqa: PLC0415 - slow to import
 
     for trouble in find_own_login_trouble(client.config, now=client.clock.wall()):

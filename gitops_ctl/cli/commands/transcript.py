@@ -50,7 +50,7 @@ def transcript(*, device: str, timeout: int, target: ClusterTarget, output: Outp
     return 0
 
 
-async def fetch_transcript(client: "KubeClient", namespace: str, device: str, *, limit_s: float) -> str:
+async def fetch_transcript(client: KubeClient, namespace: str, device: str, *, limit_s: float) -> str:
     """Ask the network worker for the transcript of the device's last failed transaction. Return "" if it has none.
 
     Raises GitopsError if the request fails, or is not answered within `limit_s` seconds.

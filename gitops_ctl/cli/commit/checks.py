@@ -153,7 +153,7 @@ class TrustCheck:
     request: RangeRequest | None
 
     @classmethod
-    def build(cls, checkout: Checkout, parent: str, *, policy_path: str) -> "TrustCheck":
+    def build(cls, checkout: Checkout, parent: str, *, policy_path: str) -> TrustCheck:
         if find_entry(checkout.store, checkout.store.links(parent).tree, policy_path) is None:
             echo(f"warning: this commit is not accepted without {policy_path}; see `gitops-ctl trust init`", err=True)
             return cls(checkout, None)

@@ -123,7 +123,7 @@ class _PreviewedDraft:
     changed: ChangedSpecs
     view: ClusterView
     preview: ChangePreview
-    plans: Sequence["ObjectPlan"]
+    plans: Sequence[ObjectPlan]
 
 
 @dataclass(frozen=True, slots=True)

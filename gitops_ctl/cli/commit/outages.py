@@ -19,7 +19,7 @@ allow_outage_option = click.option(
 )
 
 
-def ask_for_consents(checkout: Checkout, report: "NetworkReport | None") -> dict[str, bytes]:
+def ask_for_consents(checkout: Checkout, report: NetworkReport | None) -> dict[str, bytes]:
     """Return the files of a draft with the consent to its outages, if the user gives it; otherwise none."""
     if report is None or not report.added or not sys.stdin.isatty():
         return {}
@@ -32,7 +32,7 @@ def ask_for_consents(checkout: Checkout, report: "NetworkReport | None") -> dict
     return contents
 
 
-def write_consents(checkout: Checkout, report: "NetworkReport") -> dict[str, bytes]:
+def write_consents(checkout: Checkout, report: NetworkReport) -> dict[str, bytes]:
     """Return the files of a draft with the consent to the outages that hold it."""
     blobs = {version.path: version.blob for version in report.consents}
     annotations = (

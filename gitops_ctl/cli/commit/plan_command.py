@@ -20,7 +20,7 @@ from gitops_ctl.cli.namesakes import format_command, format_device_diff, has_dev
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.explain.text import name_devices
 from gitops_ctl.trust.checkout import open_checkout
@@ -107,7 +107,7 @@ def _hide_text() -> Iterator[None]:
 
 def _write_plan(preview: ChangePreview, form: OutputFormat) -> None:
     network = preview.network
-    data: JsonObject = {
+    data: dict[str, JsonValue] = {
         "consequences": network.to_json() if network else [],
         "accessLists": network.encode_list_edits() if network else [],
         "held": bool(network and network.held),

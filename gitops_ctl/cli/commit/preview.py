@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 def list_job_plans(
     checkout: Checkout, draft: CommitDraft, changed: ChangedSpecs, target: ClusterTarget, view: ClusterView
-) -> list["ObjectPlan"]:
+) -> list[ObjectPlan]:
     """Return the plans of all that a draft changes besides device configurations."""
     old, new = load_changed_documents(checkout.store, changed.files, checkout.documents)
     may_render = view.rendering or (view.error and not (changed.before or changed.after))
@@ -33,7 +33,7 @@ def list_job_plans(
 
 
 def print_review(
-    draft: CommitDraft, changed: ChangedSpecs, preview: ChangePreview, plans: Sequence["ObjectPlan"]
+    draft: CommitDraft, changed: ChangedSpecs, preview: ChangePreview, plans: Sequence[ObjectPlan]
 ) -> None:
     """Print the preview of an unsigned commit: its consequences, the jobs' plans, each device's diff, and its files.
 

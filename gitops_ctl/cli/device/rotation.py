@@ -99,7 +99,7 @@ class LoginRotation:
 
     # Step 1
 
-    async def _prepare(self, client: "KubeClient") -> None:
+    async def _prepare(self, client: KubeClient) -> None:
         await self._read_configs(client)
         planner = RotationPlanner(open_work_tree(self._checkout.path), self._store, self._configs, self._new)
         accounts = AccountGuard(client, self._store.namespace)
@@ -119,7 +119,7 @@ class LoginRotation:
                 await store_value(client, NamespacedName(self._store.namespace, name), key, plan.values[key].encode())
         await self._retry_stopped(client)
 
-    async def _end_other_change(self, client: "KubeClient", accounts: AccountGuard) -> None:
+    async def _end_other_change(self, client: KubeClient, accounts: AccountGuard) -> None:
         """Settle an earlier, unfinished change to another password, because this run overwrites the password it stored.
 
         A device that already accepts that password keeps it as its only login. Raises Refused if any other device may
@@ -157,7 +157,7 @@ class LoginRotation:
         values = [secret.data.get(key, b"").decode(errors="replace") for key in config.keys]
         return any(is_form_of(value, encryption, earlier.password) for value in values for encryption in "0789")
 
-    async def _retry_stopped(self, client: "KubeClient") -> None:
+    async def _retry_stopped(self, client: KubeClient) -> None:
         """Ask the worker to retry the password writes that an earlier run left unfinished, and note paused devices."""
         namespace = self._store.namespace
         configs = [self._configs[name] for name in self._plan.written if not self._configs[name].is_settled]
@@ -224,11 +224,11 @@ class LoginRotation:
         self._states |= dict.fromkeys(waiting, LoginState(LoginResult.NOT_LIVE, detail))
         return False
 
-    async def _is_read_here(self, client: "KubeClient") -> bool:
+    async def _is_read_here(self, client: KubeClient) -> bool:
         sources = await list_checkout_sources(client, self._checkout, namespace=self._store.namespace)
         return all(reads_checkout(source, self._checkout) for source in sources)
 
-    async def _await_writes(self, client: "KubeClient") -> None:
+    async def _await_writes(self, client: KubeClient) -> None:
         """Poll and update the state of each device to be written, until there is nothing more to wait for.
 
         That is when no device is still being planned, and either one needs a consent or none is being written. It also
@@ -285,7 +285,7 @@ class LoginRotation:
 
     # Step 4
 
-    async def _finish(self, client: "KubeClient") -> None:
+    async def _finish(self, client: KubeClient) -> None:
         """Try the new login on the devices, record the results, and drop the old stored login where the new one works.
 
         The old login is kept while a write could still be undone, or while a device that shares it is unfinished.
@@ -320,11 +320,11 @@ class LoginRotation:
             return ()
         return None if config.status.attempt else config.status.history[:1]
 
-    async def _replace_login(self, client: "KubeClient", stored: StoredLogin, username: str, password: str) -> None:
+    async def _replace_login(self, client: KubeClient, stored: StoredLogin, username: str, password: str) -> None:
         new_name = "" if username == stored.login.username else username
         await self._store.replace(client, stored.secret, username=new_name, password=password)
 
-    async def _read_configs(self, client: "KubeClient") -> None:
+    async def _read_configs(self, client: KubeClient) -> None:
         """Refresh each device's configuration object from the cluster. Of several, keep the one named after it."""
         listed = await list_configs(client, self._store.namespace, keep=RotationConfigSummary.from_object)
         self._configs |= {item.device: item for item in sorted(listed, key=lambda item: item.name == item.device)}

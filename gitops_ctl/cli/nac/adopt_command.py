@@ -121,7 +121,7 @@ def _list_changes_before(history: DeviceHistory, last: HistoryEntry) -> list[His
 
 
 def _find_pause_start(target: ClusterTarget, device: NamespacedName) -> datetime | None:
-    async def fetch(client: "KubeClient") -> datetime | None:
+    async def fetch(client: KubeClient) -> datetime | None:
         pauses = (pause for sync in await list_visible_objects(client, SYNC.path("")) for pause in parse_pauses(sync))
         now = client.clock.wall()
         return min(

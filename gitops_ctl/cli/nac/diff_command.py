@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Final, TypeVar, cast
+from typing import Final, cast
 
 import click
 
@@ -29,7 +29,6 @@ _REMOVAL_NOTE: Final = (
     "note: what leaves the data may stay on the device, for example if Git does not own it yet; "
     "`gitops-ctl plan --enforce` shows what each device loses"
 )
-_Item = TypeVar("_Item", DeclaredSpec, DeviceDiff)
 
 
 @click.command("diff")
@@ -113,7 +112,9 @@ def _load_revision(checkout: Checkout, revision: str | None) -> list[DeclaredSpe
     return specs
 
 
-def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where: str) -> list[_Item]:
+def _select[Item: (DeclaredSpec, DeviceDiff)](
+    items: Sequence[Item], device: str | None, namespace: str, *, where: str
+) -> list[Item]:
     """Return the items that match `device` and `namespace`. None or "" matches all.
 
     Raises NotFound if none matches, so that a typo does not look like "no difference". `where` says in that error where

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 import click
 
@@ -24,10 +23,8 @@ from gitops_ctl.workflows.projects.on_disk import find_checkout, find_root
 from gitops_ctl.workflows.projects.resolve_cache import open_resolve_cache
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_work_tree
 
-T = TypeVar("T")
 
-
-def edit_options(function: Callable[..., T]) -> Callable[..., T]:
+def edit_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add the options that `nac restore` and `nac adopt` share: `source_options`, `--project` and `--dry-run`."""
     help_text = "The Network as Code project. Default: the one that the resolved files name."
     project = click.option("--project", type=click.Path(exists=True, path_type=Path), help=help_text)

@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
@@ -31,7 +31,6 @@ from gitops_ctl.devices.config.history.repository import HistoryRepository
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.workflows.checkout.cluster import read_checkout_cluster
 
-T = TypeVar("T")
 _SETUP_HINT: Final = f"start the system with --history; if that is a URL, run `git config {SETTING} URL` here"
 _TIME_HINT: Final = "give a time such as 2026-03-01T14:30, or an age such as 2h or 7d"
 
@@ -55,12 +54,12 @@ class HistorySource:
     context: str | None
 
 
-def history_options(function: Callable[..., T]) -> Callable[..., T]:
+def history_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add DEVICE and `source_options`, which are the arguments of `open_history`."""
     return click.argument("device")(source_options(function))
 
 
-def source_options(function: Callable[..., T]) -> Callable[..., T]:
+def source_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add `--history`, `--namespace`, `-C` and the kubeconfig, which the command receives as `source`."""
     function = group_options("source", HistorySource)(function)
     namespace = click.option("-n", "--namespace", default="", help="Needed if several have a device of this name.")

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
@@ -21,7 +21,6 @@ from gitops_ctl.devices.config.explain.observation import add_comparison, read_o
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, IOSXE_CONFIG
 
-_T = TypeVar("_T")
 _PREVIEW_TIMEOUT_S: Final = 30.0
 _PAGE_SIZE: Final = 25
 """An object can have a megabyte."""
@@ -42,12 +41,12 @@ async def fetch_observations(target: ClusterTarget, directory: Path) -> list[Dev
         return await collect_configs(client, target.namespace, read)
 
 
-async def collect_configs(client: KubeClient, namespace: str, keep: Callable[[JsonObject], _T]) -> list[_T]:
+async def collect_configs[T](client: KubeClient, namespace: str, keep: Callable[[JsonObject], T]) -> list[T]:
     """List the device configurations of all kinds in a namespace, and return the result of `keep` for each.
 
     Only IOSXEConfig must be readable. Another kind is skipped if it is forbidden or not installed.
     """
-    found: list[_T] = []
+    found: list[T] = []
     for kind, resource in DEVICE_CONFIGS.items():
         try:
             found += (await client.collect(resource.path(namespace), keep=keep, page_size=_PAGE_SIZE)).items
@@ -68,7 +67,7 @@ def preview_enforcing(diffs: Sequence[DeviceDiff], target: ClusterTarget) -> lis
         return list(diffs)
     try:
         objects = run_async(asyncio.wait_for(_fetch_enforced(diffs, target), _PREVIEW_TIMEOUT_S))
-    except (GitopsError, TimeoutError):
+    except GitopsError, TimeoutError:
         return list(diffs)
     now = SystemClock().wall()
     return [

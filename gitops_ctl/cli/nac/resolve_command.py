@@ -207,7 +207,7 @@ def _resolve_staged(request: _ResolveRequest) -> None:
         _resolve(request, staged)
 
 
-def _resolve(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
+def _resolve(request: _ResolveRequest, staged: StagedFiles | None) -> None:
     """Resolve one project, from the index if that is `staged`, and else from the disk."""
     request = replace(request, product=request.product or _detect_product(request, _get_files(staged)))
     foreign = _CONTROLLER_OPTIONS if request.is_for_devices else ("device", *_DEVICE_SETTINGS)
@@ -224,7 +224,7 @@ def _resolve(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
         _resolve_controller(request, staged)
 
 
-def _get_files(staged: "StagedFiles | None") -> ProjectFiles | None:
+def _get_files(staged: StagedFiles | None) -> ProjectFiles | None:
     return staged.tree.files if staged else None
 
 
@@ -240,7 +240,7 @@ def _detect_product(request: _ResolveRequest, files: ProjectFiles | None) -> str
     return products[0]
 
 
-def _resolve_devices(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
+def _resolve_devices(request: _ResolveRequest, staged: StagedFiles | None) -> None:
     path = request.path
     output = request.output
     directory = request.directory
@@ -279,7 +279,7 @@ def _select_group(project: ResolvedProject, names: str) -> JsonObject:
     return group
 
 
-def _resolve_controller(request: _ResolveRequest, staged: "StagedFiles | None") -> None:
+def _resolve_controller(request: _ResolveRequest, staged: StagedFiles | None) -> None:
     from gitops_ctl.cli.nac import resolve_controller  # noqa: PLC0415 - device projects need no adapter
 
     project = resolve_controller.load_project(request.path, request.product, _get_files(staged))
@@ -327,7 +327,7 @@ def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
 
 
 def _write_and_report(
-    plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str], staged: "StagedFiles | None"
+    plan: ExportPlan, request: _ResolveRequest, directory: Path, secrets: set[str], staged: StagedFiles | None
 ) -> None:
     """Write the resolved files of `plan` into `directory`, and print what changed and which `secrets` are needed."""
     checkout = find_checkout(request.path)

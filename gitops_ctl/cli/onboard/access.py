@@ -15,7 +15,7 @@ import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
@@ -42,7 +42,6 @@ _PARALLEL_THROUGH_JUMP_HOST: Final = 8
 """OpenSSH drops connections when more than ten logins are in progress."""
 _NO_LOGIN: Final = Login("")
 JUMP_HOST: Final = "the jump host"
-T = TypeVar("T")
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _OPTIONS: Final = (
     click.option("-u", "--username", default="", help="User on the devices, unless a list of devices names one."),
@@ -59,7 +58,7 @@ _OPTIONS: Final = (
 )
 
 
-def login_options(function: Callable[..., T]) -> Callable[..., T]:
+def login_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add the options for logging in to devices, which the command receives as `access`. It adds `--yes` itself."""
     function = group_options("access", AccessOptions)(function)
     for option in reversed(_OPTIONS):

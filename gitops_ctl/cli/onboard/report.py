@@ -1,7 +1,7 @@
 """The result of `onboard`: a table, what the switches lack, what was not imported, and the next command."""
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
@@ -25,7 +25,6 @@ _REASONS: Final = {
     CANDIDATE_COMMAND: "lets a switch undo a change that cuts it off; without it, enforcing needs allowUnconfirmedWrites",
     AUTHORIZATION_COMMAND: "gives the login its privilege level, which NETCONF needs",
 }
-T = TypeVar("T", bound=Hashable)
 
 
 def is_compared(device: OnboardedDevice) -> bool:
@@ -93,7 +92,7 @@ def _build_row(device: OnboardedDevice) -> tuple[str, ...]:
     )
 
 
-def _group(pairs: Iterable[tuple[T, str]]) -> dict[T, list[str]]:
+def _group[T: Hashable](pairs: Iterable[tuple[T, str]]) -> dict[T, list[str]]:
     groups: dict[T, list[str]] = {}
     for key, name in pairs:
         groups.setdefault(key, []).append(name)

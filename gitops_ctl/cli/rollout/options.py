@@ -2,13 +2,12 @@
 
 import functools
 from collections.abc import Callable
-from typing import Final, TypeVar, cast
+from typing import Final, cast
 
 import click
 
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 
-R = TypeVar("R")
 _DEFAULTS: Final = RolloutIntervals()
 _SECONDS: Final = click.FloatRange(min=0.1)
 
@@ -29,7 +28,7 @@ _FLAGS: Final = {
 }
 
 
-def rollout_options(function: Callable[..., R]) -> Callable[..., R]:
+def rollout_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add the flags for the rollout intervals to a command, which receives them as `RolloutIntervals` in `rollouts`."""
 
     @functools.wraps(function)

@@ -46,7 +46,7 @@ class ClusterWorkerSettings:
     namespace: str
     identity: str
     credentials_dir: Path
-    service_probe: "When"
+    service_probe: When
     service_probe_port: int
     observation_interval: float
     health_address: str
@@ -129,8 +129,8 @@ async def run_worker(settings: ClusterWorkerSettings) -> int:
 
 
 def _build_apps(
-    settings: ClusterWorkerSettings, cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics
-) -> Mapping[str, tuple["web.Application", str]]:
+    settings: ClusterWorkerSettings, cluster_worker: ClusterWorker, metrics: ClusterWorkerMetrics
+) -> Mapping[str, tuple[web.Application, str]]:
     """Return, by name, the worker's health and metrics HTTP applications, each with its listen address."""
     return build_worker_apps(
         metrics,
@@ -141,7 +141,7 @@ def _build_apps(
     )
 
 
-def _refresh_metrics(cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics) -> None:
+def _refresh_metrics(cluster_worker: ClusterWorker, metrics: ClusterWorkerMetrics) -> None:
     machines: Counter[str] = Counter()
     for managed in cluster_worker.runners:
         machines += managed.machine_states()
@@ -154,7 +154,7 @@ def _refresh_metrics(cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetr
 
 def build_dependencies(
     client: KubeClient, settings: ClusterWorkerSettings, metrics: ClusterWorkerMetrics
-) -> "WorkerDependencies":
+) -> WorkerDependencies:
     """Build the dependencies that all clusters of this worker share."""
     from gitops_ctl.clusters.operations.worker.cluster import WorkerDependencies, WorkerIntervals  # noqa: PLC0415 - as above
     from gitops_ctl.clusters.operations.worker.connections import build_connector  # noqa: PLC0415 - as above

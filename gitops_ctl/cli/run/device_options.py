@@ -8,7 +8,7 @@ import ipaddress
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 import click
 import msgspec
@@ -19,7 +19,6 @@ from gitops_ctl.devices.drivers.registry import DRIVERS, list_driver_paths
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.kube.worker_pod import WorkerPodSettings
 
-R = TypeVar("R")
 _DEFAULTS: Final = ManagedTopologyOptions()
 _MAX_NETWORKS: Final = 16
 """The number of networks that fit into a worker's report."""
@@ -205,7 +204,7 @@ class _DeviceFlags:
     worker_poll: float
 
 
-def device_options(function: Callable[..., R]) -> Callable[..., R]:
+def device_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add the manager's flags for devices and their workers to a command, which receives them as `devices`.
 
     `devices` is None without `--managed-topology`. The command's `namespace` locates the fleet policy, and its

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import fields
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 import click
 
@@ -43,7 +43,6 @@ if TYPE_CHECKING:
 
 log = get_logger(__name__)
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
 _DEFAULTS: Final = {field.name: field.default for field in fields(DeviceWorkerSettings)}
@@ -55,7 +54,7 @@ sessions leave cycles.
 """
 
 
-def _seconds_option(name: str, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
+def _seconds_option[F: Callable[..., Any]](name: str, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
     """Return a Click option for a time in seconds. Its default is the same-named field of `DeviceWorkerSettings`."""
     default = _DEFAULTS[name.removeprefix("--").replace("-", "_")]
     return click.option(
@@ -207,8 +206,8 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
 
 
 def _build_apps(
-    settings: DeviceWorkerSettings, plane_worker: "NetworkWorker | NodeWorker", metrics: DeviceMetrics
-) -> Mapping[str, tuple["web.Application", str]]:
+    settings: DeviceWorkerSettings, plane_worker: NetworkWorker | NodeWorker, metrics: DeviceMetrics
+) -> Mapping[str, tuple[web.Application, str]]:
     """Return, by name, the worker's health and metrics HTTP applications, each with its listen address."""
     return build_worker_apps(
         metrics,
@@ -219,7 +218,7 @@ def _build_apps(
     )
 
 
-def _refresh_metrics(plane_worker: "NetworkWorker | NodeWorker", metrics: DeviceMetrics) -> None:
+def _refresh_metrics(plane_worker: NetworkWorker | NodeWorker, metrics: DeviceMetrics) -> None:
     states: Counter[str] = Counter()
     for device in plane_worker.contexts:
         credentials = device.credentials

@@ -4,7 +4,6 @@ import functools
 import gc
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 import click
 
@@ -27,12 +26,11 @@ from gitops_ctl.kube.worker_pod import WorkerPodSettings
 from gitops_ctl.network_controllers.options import NetworkOptions
 from gitops_ctl.server.programs.renderers import locate_renderer
 
-R = TypeVar("R")
 _GC_THRESHOLDS = (50_000, 20, 20)
 """Allocations between two garbage collections, and how often the older generations are collected."""
 
 
-def network_options(function: Callable[..., R]) -> Callable[..., R]:
+def network_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add `--controller-namespace` to a command, which receives NetworkOptions as `network`, or None without it.
 
     It must wrap `device_options`, which consumes the `--worker-*` flags that both kinds of worker share.

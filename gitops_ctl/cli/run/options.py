@@ -4,14 +4,12 @@ import functools
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.kube.telemetry.logs import configure_logs
-
-R = TypeVar("R")
 
 kubeconfig_option: Final = click.option(
     "--kubeconfig",
@@ -21,7 +19,7 @@ kubeconfig_option: Final = click.option(
 context_option: Final = click.option("--context", help="Kubeconfig context.")
 
 
-def process_options(function: Callable[..., R]) -> Callable[..., R]:
+def process_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add the flags for health, metrics and logs. Before the command runs, set up the logs and forbid core dumps."""
 
     @click.option("--health-address", default="127.0.0.1:0", show_default=True)

@@ -8,7 +8,7 @@ import functools
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 import click
 
@@ -20,8 +20,6 @@ from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.json_value import get_list, get_objects
-
-R = TypeVar("R")
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -143,7 +141,7 @@ _REFERENCE: Final = click.option(
 )
 
 
-def topology_options(function: Callable[..., R]) -> Callable[..., R]:
+def topology_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add all scheduling flags to a command, which receives them as the keyword argument `options`."""
     return _add_flags(function, (*_FLAGS, _REFERENCE), "options", _build_options)
 
@@ -161,7 +159,7 @@ class SchedulingOverrides:
         return _build_options({**manager, **given})
 
 
-def override_options(function: Callable[..., R]) -> Callable[..., R]:
+def override_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add all scheduling flags to a command that queries a cluster, as the keyword argument `overrides`."""
     return _add_flags(function, (*_FLAGS, _REFERENCE), "overrides", SchedulingOverrides)
 
@@ -179,7 +177,7 @@ def _parse_manager_args(arguments: Sequence[str]) -> Mapping[str, Any]:
     return command.make_context("manager", list(arguments)).params
 
 
-def check_options(function: Callable[..., R]) -> Callable[..., R]:
+def check_options[R](function: Callable[..., R]) -> Callable[..., R]:
     """Add `--worker-namespace` and `--reference-defaults`, the scheduling flags that affect document validation.
 
     The command receives them as `SchedulingOptions` in the keyword argument `options`.
@@ -187,7 +185,7 @@ def check_options(function: Callable[..., R]) -> Callable[..., R]:
     return _add_flags(function, (_FLAGS[0], _REFERENCE), "options", _build_options)
 
 
-def _add_flags(
+def _add_flags[R](
     function: Callable[..., R], flags: Sequence[Callable[[Any], Any]], keyword: str, build: Callable[[Any], object]
 ) -> Callable[..., R]:
     """Add the Click options `flags` to a command, which receives `build(values)` as its one argument `keyword`."""
@@ -240,7 +238,7 @@ _FLAG_NAMES: Final = frozenset(
 )
 
 
-async def read_manager_options(client: "KubeClient", overrides: SchedulingOverrides) -> SchedulingOptions:
+async def read_manager_options(client: KubeClient, overrides: SchedulingOverrides) -> SchedulingOptions:
     """Return the scheduling options of the cluster's manager, overridden by the command's flags.
 
     They are read from the arguments of the manager's Deployment. If it is missing or unreadable, print a note and use

@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import asdict, dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import TypeVar
 
 import click
 
@@ -29,7 +28,6 @@ from gitops_ctl.documents.kubectl_output import load_objects
 _DIFFERS = 2
 
 _Read = Callable[..., CheckoutDocuments]
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +43,7 @@ class _ClusterFiles:
     configmaps: Path | None
 
 
-def _file_option(name: str, text: str) -> Callable[[_FunctionT], _FunctionT]:
+def _file_option[FunctionT: Callable[..., object]](name: str, text: str) -> Callable[[FunctionT], FunctionT]:
     return click.option(
         f"--{name}", type=click.Path(exists=True, dir_okay=False, path_type=Path), metavar="FILE", help=text
     )

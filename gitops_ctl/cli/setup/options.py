@@ -4,14 +4,13 @@ import functools
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.tenant_options import GitAccess
 
-T = TypeVar("T")
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _DIRECTORY: Final = click.Path(exists=True, file_okay=False, path_type=Path)
 _GIT_FILES: Final = ("password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
@@ -31,7 +30,7 @@ class SetupRequest:
     git_access: GitAccess
 
 
-def git_options(function: Callable[..., T]) -> Callable[..., T]:
+def git_options[T](function: Callable[..., T]) -> Callable[..., T]:
     """Add the `--git-*` options to a command, which receives them as `git_access`."""
     function = group_options("git_access", GitAccess, prefix="git_")(function)
     for name in reversed(("username", *_GIT_FILES)):
@@ -41,7 +40,7 @@ def git_options(function: Callable[..., T]) -> Callable[..., T]:
     return function
 
 
-def setup_options(*, namespace: str, path: str) -> Callable[[Callable[..., T]], Callable[..., T]]:
+def setup_options[T](*, namespace: str, path: str) -> Callable[[Callable[..., T]], Callable[..., T]]:
     """Add the options of a `SetupRequest` with these defaults. The command receives it as `request`."""
 
     def decorate(function: Callable[..., T]) -> Callable[..., T]:

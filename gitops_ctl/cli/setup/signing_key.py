@@ -73,7 +73,7 @@ def configure_signing(directory: Path, *, key: Path | None) -> NamedKey:
 def _get_login() -> str:
     try:
         return getpass.getuser()
-    except (KeyError, OSError):  # a container's user may have no name
+    except KeyError, OSError:  # a container's user may have no name
         return "first-person"
 
 

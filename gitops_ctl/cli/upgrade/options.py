@@ -108,7 +108,7 @@ def _parse_time(text: str, *, after: datetime, option: str) -> datetime:
                 local += timedelta(days=1)
             return local.astimezone()
         parsed = datetime.fromisoformat(text).astimezone() if ":" in text else None
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         parsed = None
 
     if parsed is None:

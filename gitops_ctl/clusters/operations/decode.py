@@ -5,7 +5,7 @@ type counts as absent.
 """
 
 import re
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ANNOTATION_INTRODUCED_COMMIT
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
@@ -52,8 +52,6 @@ from gitops_ctl.core.json_fields import (
     get_time,
 )
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
-
-W = TypeVar("W", Mode, Phase, Action, RequestResult, MachinePhase)
 
 _REASON_PREFIX: Final = re.compile(r"([A-Z][A-Za-z0-9]{1,62}): ")
 """Where release 0.1.0 stored the reason of a refusal: at the start of its message."""
@@ -243,5 +241,5 @@ def _parse_status_message(status: JsonObject, phase: Phase) -> StatusMessage:
     )
 
 
-def _parse_enum(kind: type[W], text: str) -> W | None:
+def _parse_enum[W: (Mode, Phase, Action, RequestResult, MachinePhase)](kind: type[W], text: str) -> W | None:
     return kind(text) if text in {word.value for word in kind} else None

@@ -45,7 +45,7 @@ class Mode(enum.StrEnum):
     """Services are served by Cilium."""
 
     @property
-    def other(self) -> "Mode":
+    def other(self) -> Mode:
         return Mode.REPLACED if self is Mode.ENABLED else Mode.ENABLED
 
     @property

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from datetime import datetime
-from typing import Annotated, Final, TypeVar
+from typing import Annotated, Final
 
 from msgspec import field
 
@@ -17,10 +17,8 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object
 DEFAULT_NAMESPACE: Final = "kube-system"
 """Where Cilium is looked for first."""
 
-_R = TypeVar("_R", bound=Record)
 
-
-def _if_present(record: type[_R]) -> Callable[[JsonObject, str], _R | None]:
+def _if_present[R: Record](record: type[R]) -> Callable[[JsonObject, str], R | None]:
     """Return a function that decodes an optional field into `record`, or gives None if the field is absent.
 
     An empty object is decoded too: it means that the worker looked, and found nothing.

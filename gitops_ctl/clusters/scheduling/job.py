@@ -193,7 +193,7 @@ def changes_scheduling(change: DeclaredChange) -> bool:
     return any(get_str(source, "spec", "configMap", "configMapRef", "name") in names for source in sources)
 
 
-def _get_forecast(change: DeclaredChange) -> "CommitForecast | None":
+def _get_forecast(change: DeclaredChange) -> CommitForecast | None:
     return cast("CommitForecast | None", change.observed.get(FORECAST))
 
 

@@ -10,7 +10,7 @@ import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
-from typing import Final, Generic, Literal, TypeVar
+from typing import Final, Literal
 
 import grpc
 from google.protobuf import empty_pb2, json_format
@@ -50,8 +50,6 @@ from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.core.json_value import JsonObject
 
-M = TypeVar("M", bound=Message)
-
 READ_TIMEOUT_S: Final = 30.0
 APPLY_TIMEOUT_S: Final = 60.0
 PULL_TIMEOUT_S: Final = 300.0
@@ -78,7 +76,7 @@ _OPTIONS: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class ResourceKind(Generic[M]):
+class ResourceKind[M: Message]:
     """A Talos resource type."""
 
     namespace: str
@@ -126,7 +124,7 @@ class TalosClient:
         clock: Clock,
         expect: ExpectedMachine | None = None,
         endpoint: str = "",
-    ) -> "TalosClient":
+    ) -> TalosClient:
         """Create a client for the machine at `address`. Nothing is sent before the first call.
 
         If `endpoint` is given, calls are forwarded through that control plane.
@@ -142,7 +140,7 @@ class TalosClient:
         except ValueError as error:
             raise ConfigRefused(str(error)) from None
 
-    async def __aenter__(self) -> "TalosClient":
+    async def __aenter__(self) -> TalosClient:
         await self._stack.enter_async_context(self._tunnel)
         channel = grpc.aio.insecure_channel(self._tunnel.target, options=_OPTIONS)
         await self._stack.enter_async_context(channel)
@@ -375,21 +373,21 @@ class TalosClient:
                     error, method=method, subject=self._address, failure=self._tunnel.failure
                 ) from None
 
-    async def _unary(self, method: str, request: Message, *, reply: type[M]) -> M:
+    async def _unary[M: Message](self, method: str, request: Message, *, reply: type[M]) -> M:
         async with self._call(method):
             response = await getattr(self._machine, method)(request, timeout=READ_TIMEOUT_S, metadata=self._metadata)
         assert isinstance(response, reply)
         return response
 
-    async def _get(self, kind: ResourceKind[M], name: str) -> M | None:
+    async def _get[M: Message](self, kind: ResourceKind[M], name: str) -> M | None:
         """Return the spec of one resource, or None if it does not exist."""
         resource = await self._get_resource(kind, name)
         return None if resource is None else self._decode(kind, resource)
 
-    def _decode(self, kind: ResourceKind[M], resource: state_pb2.Resource) -> M:
+    def _decode[M: Message](self, kind: ResourceKind[M], resource: state_pb2.Resource) -> M:
         return decode_message(kind.message, resource.spec.proto_spec, name=kind.name, subject=self._address)
 
-    async def _get_resource(self, kind: ResourceKind[M], name: str) -> state_pb2.Resource | None:
+    async def _get_resource[M: Message](self, kind: ResourceKind[M], name: str) -> state_pb2.Resource | None:
         assert self._state is not None
         async with self._call(f"Get {kind.name}/{name}"):
             try:
@@ -403,7 +401,7 @@ class TalosClient:
                 raise
         return response.resource
 
-    async def _list(self, kind: ResourceKind[M]) -> Mapping[str, M]:
+    async def _list[M: Message](self, kind: ResourceKind[M]) -> Mapping[str, M]:
         """Return the specs of all resources of one kind, by name."""
         assert self._state is not None
         specs: dict[str, M] = {}

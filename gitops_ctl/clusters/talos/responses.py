@@ -7,7 +7,7 @@ import io
 import tarfile
 import zlib
 from collections.abc import Sequence
-from typing import Final, TypeVar
+from typing import Final
 
 import grpc
 from google.protobuf.message import DecodeError, Message
@@ -30,7 +30,6 @@ MAX_BYTES: Final = 2**20
 """Size limit for both the compressed archive and the kubeconfig in it."""
 
 _GZIP: Final = 31
-M = TypeVar("M", bound=Message)
 
 _BUSY = ("another apply configuration is already in progress", "node is rebooting")
 """Talos returns these errors before it reads the request. Only 1.12 and 1.13 return the second one."""
@@ -87,7 +86,7 @@ def map_apply_error(
     )
 
 
-def single_reply(messages: Sequence[M], *, method: str, subject: str) -> M:
+def single_reply[M: Message](messages: Sequence[M], *, method: str, subject: str) -> M:
     """Return the only element of a response.
 
     Raises:
@@ -98,7 +97,7 @@ def single_reply(messages: Sequence[M], *, method: str, subject: str) -> M:
     return messages[0]
 
 
-def decode_message(kind: type[M], data: bytes, *, name: str, subject: str) -> M:
+def decode_message[M: Message](kind: type[M], data: bytes, *, name: str, subject: str) -> M:
     """Decode `data` as a protobuf message of the given type.
 
     Raises:
@@ -128,7 +127,7 @@ def extract_kubeconfig(archive: bytes) -> bytes:
             stream = None if member is None or member.name != "kubeconfig" else tar.extractfile(member)
             content = b"" if stream is None else stream.read(MAX_BYTES)
             complete = member is not None and len(content) == member.size
-    except (tarfile.TarError, zlib.error, EOFError):
+    except tarfile.TarError, zlib.error, EOFError:
         raise ValueError("the response is not a valid archive") from None
     if not content or not complete:
         raise ValueError("the archive contains no complete kubeconfig")

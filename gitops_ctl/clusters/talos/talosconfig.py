@@ -113,7 +113,7 @@ def _get_context(root: JsonObject, name: str) -> JsonObject:
 def _decode_pem(section: JsonObject, field_name: str) -> bytes:
     try:
         text = base64.b64decode("".join(get_str(section, field_name).split()), validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         raise TalosconfigInvalid(f"{field_name} of the talosconfig is not base64") from None
     if not text:
         raise TalosconfigInvalid(f"the talosconfig has no {field_name}")
@@ -130,7 +130,7 @@ def _load_certificate(pem: bytes, *, field_name: str) -> x509.Certificate:
 def _require_pair(certificate: x509.Certificate, pem: bytes) -> None:
     try:
         key = serialization.load_pem_private_key(pem, password=None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         raise TalosconfigInvalid("key of the talosconfig is not an unencrypted private key") from None
     form = serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
     if key.public_key().public_bytes(*form) != certificate.public_key().public_bytes(*form):

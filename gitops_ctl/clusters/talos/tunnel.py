@@ -74,7 +74,7 @@ class Tunnel:
         self._server: asyncio.Server | None = None
         self._connections: set[asyncio.Task[None]] = set()
 
-    async def __aenter__(self) -> "Tunnel":
+    async def __aenter__(self) -> Tunnel:
         try:
             self._directory = tempfile.TemporaryDirectory(prefix="gitops-ctl-talos-")
             self._server = await asyncio.start_unix_server(self._on_connection, path=self._socket)

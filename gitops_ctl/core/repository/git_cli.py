@@ -127,6 +127,6 @@ def _query_git(*arguments: str, directory: Path, environment: Mapping[str, str] 
         process = subprocess.run(
             argv, cwd=directory, env=environment, capture_output=True, check=True, timeout=_TIMEOUT_S
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return b""
     return process.stdout

@@ -234,7 +234,7 @@ class _Replay:
         )
         try:
             result = self._store.repository.merge_file_from_index(base, ours, theirs)
-        except (UnicodeDecodeError, RuntimeError):  # RuntimeError is raised for an empty result
+        except UnicodeDecodeError, RuntimeError:  # RuntimeError is raised for an empty result
             return None
         if not result.automergeable:
             return None

@@ -306,7 +306,7 @@ def _parse_stamp(object_id: str, fields: tuple[bytes, ...], encoding: str) -> Pe
     name, email, seconds, _ = fields
     try:
         timestamp = datetime.fromtimestamp(int(seconds), UTC)
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         raise _malformed_error(object_id, f"the time {seconds.decode()} is beyond the year 9999") from None
     # The email is compared with the policy, so the object's encoding header must not affect it.
     return PersonStamp(_decode(name[:-1], encoding), _decode(email, "utf-8"), timestamp)

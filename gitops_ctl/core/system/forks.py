@@ -14,10 +14,7 @@ import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
-from typing import IO, Any, TypeVar
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
+from typing import IO, Any
 
 
 def count_processes(limit: int) -> int:
@@ -38,12 +35,12 @@ def count_processes(limit: int) -> int:
     return 1
 
 
-def split_items(items: Sequence[Item], count: int) -> list[Sequence[Item]]:
+def split_items[Item](items: Sequence[Item], count: int) -> list[Sequence[Item]]:
     """Return `count` consecutive slices of about the same length."""
     return [items[len(items) * index // count : len(items) * (index + 1) // count] for index in range(count)]
 
 
-def map_slices(
+def map_slices[Item, Result](
     function: Callable[[Sequence[Item]], list[Result]], items: Sequence[Item], *, processes: int
 ) -> list[Result]:
     """Apply a function without side effects to one slice of the items per process, and join the results in order.
@@ -60,7 +57,7 @@ def map_slices(
         return results
 
 
-def map_items(
+def map_items[Item, Result](
     function: Callable[[Item], Result], items: Sequence[Item], report: Callable[[int], None], *, processes: int
 ) -> list[Result]:
     """Apply a function to each item, as `map_slices` does. After each item of this process, report how many are done.
@@ -85,7 +82,7 @@ def map_items(
 
 
 @contextmanager
-def fork_call(function: Callable[[], Result]) -> Iterator[Callable[[], Result | None]]:
+def fork_call[Result](function: Callable[[], Result]) -> Iterator[Callable[[], Result | None]]:
     """Call a function in a child, which ends with the block, and yield a function that waits for its result.
 
     The result is None if the call fails, or if the system refuses a process.

@@ -61,14 +61,14 @@ class Login:
     password: str = field(default="", repr=False)
     private_key: str = field(default="", repr=False)
     passphrase: str = field(default="", repr=False)
-    next: "Login | None" = None
+    next: Login | None = None
     """The login that is taking the place of this one. The device may have either."""
     choice: LoginChoice = field(default_factory=LoginChoice, compare=False, repr=False)
     turns: LoginTurns | None = field(default=None, compare=False, repr=False)
     """Decides when the password may be sent; see `AccountGuard`."""
 
     @property
-    def preferred(self) -> "Login":
+    def preferred(self) -> Login:
         """The login to try first: this one, or the next one of a password change if `choice` prefers it."""
         return self.next if self.next and self.choice.prefers_next else self
 
@@ -91,7 +91,7 @@ class SshEndpoint:
     host_keys: tuple[HostKey, ...]
     login: Login
     allow_sha1: bool = False
-    jump_host: "SshEndpoint | None" = None
+    jump_host: SshEndpoint | None = None
     """The SSH server that forwards the connection."""
 
 
@@ -212,7 +212,7 @@ def load_private_key(login: Login, *, name: str) -> paramiko.PKey:
         try:
             private_key = load(raw, password=passphrase)
             break
-        except (ValueError, TypeError, UnsupportedAlgorithm):
+        except ValueError, TypeError, UnsupportedAlgorithm:
             continue
     for kind, key_class in _KEY_CLASSES:
         if isinstance(private_key, kind):

@@ -44,7 +44,7 @@ class DeviceShell(Protocol):
     async def put_file(self, path: str, size: int, chunks: AsyncIterator[bytes]) -> None:
         """Upload `size` bytes to `path` on the device, and wait for its confirmation."""
 
-    def read_file(self, path: str) -> AsyncGenerator[bytes, None]:
+    def read_file(self, path: str) -> AsyncGenerator[bytes]:
         """Yield the content of a file on the device, in chunks. The caller closes the generator."""
 
     async def run_command(self, command: str) -> str:
@@ -77,7 +77,7 @@ class SshShell:
             await stream.write(_ACK)
             await self._require_ack(stream)
 
-    async def read_file(self, path: str) -> AsyncGenerator[bytes, None]:
+    async def read_file(self, path: str) -> AsyncGenerator[bytes]:
         async with self._execute(f"scp -f {path}", self._stall_s) as stream:
             await stream.acknowledge()
             line = await stream.read_line()
@@ -104,10 +104,10 @@ class SshShell:
         async with self._execute(command, _STEP_S) as stream:
             return (await stream.read(_MAX_OUTPUT_BYTES)).decode(errors="replace")
 
-    def _execute(self, command: str, stall_s: float | None) -> AbstractAsyncContextManager["_CommandStream"]:
+    def _execute(self, command: str, stall_s: float | None) -> AbstractAsyncContextManager[_CommandStream]:
         return open_with_either_login(self._endpoint, partial(_open_stream, command=command, stall_s=stall_s))
 
-    async def _require_ack(self, stream: "_CommandStream") -> None:
+    async def _require_ack(self, stream: _CommandStream) -> None:
         """Read the zero byte with which SCP confirms each part, or raise ScpRefused with the device's error."""
         first = await stream.read(1)
         if first != _ACK:

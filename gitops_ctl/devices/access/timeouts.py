@@ -2,15 +2,13 @@
 
 import asyncio
 from collections.abc import Coroutine
-from typing import Any, TypeVar
+from typing import Any
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.tasks import cancel_tasks
 
-T = TypeVar("T")
 
-
-async def run_with_timeout(coroutine: Coroutine[Any, Any, T], *, seconds: float, clock: Clock) -> T:
+async def run_with_timeout[T](coroutine: Coroutine[Any, Any, T], *, seconds: float, clock: Clock) -> T:
     """Run a coroutine and return its result.
 
     Raises:

@@ -43,7 +43,7 @@ def read_profile(driver: str, declared: Mapping[str, object]) -> DeviceProfile:
     return profile.add_nodes(map(str, nodes)) if isinstance(nodes, list) else profile
 
 
-def read_status_profile(driver: str, status: "IOSXEConfigStatus") -> DeviceProfile:
+def read_status_profile(driver: str, status: IOSXEConfigStatus) -> DeviceProfile:
     """Return the profile that the worker has found on the device. The stored ownership has its nodes."""
     profile = build_profile(driver, status.device_release or "", status.device_platform or "")
     return profile.add_nodes(status.device_extra_nodes or ())

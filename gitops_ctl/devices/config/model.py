@@ -375,7 +375,7 @@ class Pace(NamedTuple):
     sync: NamespacedName
     limit: int
 
-    def narrow(self, successes: int) -> "Pace":
+    def narrow(self, successes: int) -> Pace:
         """Return the pace with its limit lowered to one more than the number of devices on which the commit succeeded.
 
         So the waves double: the limit is 1, 2, 4 and 8 after 0, 1, 3 and 7 successes.

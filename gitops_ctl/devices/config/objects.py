@@ -6,7 +6,7 @@ When all kinds are tried, one that is not installed or not permitted is skipped,
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from difflib import get_close_matches
-from typing import TYPE_CHECKING, Final, TypeVar, cast
+from typing import TYPE_CHECKING, Final, cast
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
@@ -20,13 +20,11 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 
-T = TypeVar("T")
-
 CONFIG_PAGE_SIZE: Final = 50
 """Objects in one page of a list. An object can be as large as a megabyte, and a page is held in memory whole."""
 
 
-async def fetch_config(client: "KubeClient", key: NamespacedName, *, kind: str = "") -> JsonObject | None:
+async def fetch_config(client: KubeClient, key: NamespacedName, *, kind: str = "") -> JsonObject | None:
     """Return the device configuration with this namespace and name, or None. Without a `kind`, each kind is tried."""
     if kind:
         return await client.find(DEVICE_CONFIGS[kind].path(*key))
@@ -37,7 +35,7 @@ async def fetch_config(client: "KubeClient", key: NamespacedName, *, kind: str =
     return None
 
 
-async def list_configs(client: "KubeClient", namespace: str, *, keep: Callable[[JsonObject], T]) -> list[T]:
+async def list_configs[T](client: KubeClient, namespace: str, *, keep: Callable[[JsonObject], T]) -> list[T]:
     """Return what `keep` makes of each configuration in a namespace."""
     found: list[T] = []
     for resource in DEVICE_CONFIGS.values():
@@ -46,7 +44,7 @@ async def list_configs(client: "KubeClient", namespace: str, *, keep: Callable[[
     return found
 
 
-async def find_device_configs(client: "KubeClient", namespace: str, name: str) -> list[ObjectId]:
+async def find_device_configs(client: KubeClient, namespace: str, name: str) -> list[ObjectId]:
     """Return the ID of the configuration called `name`, or else the IDs of those for the device called `name`.
 
     With an empty `namespace`, all namespaces are searched, and both kinds of match are returned.
@@ -59,7 +57,7 @@ async def find_device_configs(client: "KubeClient", namespace: str, name: str) -
     return sorted(key for key, device in found if name in (key.name, device))
 
 
-async def find_similar_device(client: "KubeClient", namespace: str, name: str) -> str:
+async def find_similar_device(client: KubeClient, namespace: str, name: str) -> str:
     """Return the configured device whose name is closest to a mistyped one, or "" if none is close."""
     devices = await list_configs(client, namespace, keep=lambda obj: view_config(obj).spec.device_ref.name)
     return next(iter(get_close_matches(name, devices, n=1, cutoff=0.75)), "")

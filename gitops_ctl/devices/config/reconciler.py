@@ -280,7 +280,7 @@ class GrantReconciler:
         has_event = self._needs_event(state.grant, grant)
         try:
             written = await self._patch_grant(entry, grant, metadata_only=not has_event)
-        except (Conflict, NotFound):
+        except Conflict, NotFound:
             return False
 
         version = ExpectedWrite(entry.uid, view_config(written).metadata.resource_version, client.clock.boot_s())

@@ -44,7 +44,7 @@ class SecretOrigins:
     values: Sequence[str] = ()
     places: Sequence[SecretPlaces] = ()
 
-    def extend(self, values: Iterable[str], places: Iterable[SecretPlaces]) -> "SecretOrigins":
+    def extend(self, values: Iterable[str], places: Iterable[SecretPlaces]) -> SecretOrigins:
         """Return these origins with more values and places."""
         return SecretOrigins((*self.values, *values), (*self.places, *places))
 

@@ -62,7 +62,7 @@ class DeviceSample(NamedTuple):
     routing: ObservedRouting = ObservedRouting()
     routing_until: datetime | None = None
 
-    def drop_stale(self, now: datetime) -> "DeviceSample":
+    def drop_stale(self, now: datetime) -> DeviceSample:
         """Return the sample as it counts at a time. A later one that says the same is then equal to it."""
         if self.routing_until is None:
             return self

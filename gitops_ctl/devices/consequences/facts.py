@@ -65,7 +65,7 @@ def parse_facts(text: str) -> HiddenFacts | None:
     """Return the facts in an annotation; None if it is empty or damaged."""
     try:
         return msgspec.json.decode(text, type=HiddenFacts)
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return None
 
 

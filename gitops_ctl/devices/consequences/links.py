@@ -75,7 +75,7 @@ class End:
         """The DHCP snooping and ARP inspection on it. A routed port has none."""
         return self.switch.dhcp if self.switch and self.settings.mode != "routed" else _NO_GUARDS
 
-    def is_trunk(self, far: "End") -> bool:
+    def is_trunk(self, far: End) -> bool:
         """Return True if it is a trunk, by its mode or by DTP."""
         mode = self.settings.mode
         if not mode.startswith("dynamic"):
@@ -83,20 +83,20 @@ class End:
         is_asked = far.settings.negotiates and far.settings.mode in ("trunk", "dynamic-desirable")
         return is_asked or (mode == "dynamic-desirable" and far.settings.mode == "dynamic-auto")
 
-    def get_untagged_vlan(self, far: "End") -> int:
+    def get_untagged_vlan(self, far: End) -> int:
         return self.settings.native_vlan if self.is_trunk(far) else self.settings.access_vlan
 
-    def tags_native(self, far: "End") -> bool:
+    def tags_native(self, far: End) -> bool:
         """Return True if it is a trunk that sends even its native VLAN with a tag."""
         return self.switch is not None and self.switch.vlans.tags_native and self.is_trunk(far)
 
-    def blame(self, fault: str, far: "End", detail: str = "") -> Cause:
+    def blame(self, fault: str, far: End, detail: str = "") -> Cause:
         """Return a cause in the settings of this end, which are those of its port channel if it has one."""
         channels = self.switch.channels if self.switch else {}
         pointer = channels.get(self.settings.channel, self.pointer)
         return Cause(fault, self.device, self.interface, pointer, detail, far.device, far.interface)
 
-    def blame_port(self, fault: str, far: "End", detail: str = "") -> Cause:
+    def blame_port(self, fault: str, far: End, detail: str = "") -> Cause:
         """Return a cause in a setting that a member of a port channel has for itself."""
         return Cause(fault, self.device, self.port, self.pointer, detail, far.device, far.port)
 
@@ -132,7 +132,7 @@ class Link:
         """Each end with the other one."""
         return (self.near, self.far), (self.far, self.near)
 
-    def add(self, faults: tuple[Cause, ...] = (), blocks: tuple[Block, ...] = ()) -> "Link":
+    def add(self, faults: tuple[Cause, ...] = (), blocks: tuple[Block, ...] = ()) -> Link:
         """Return the link with further faults and blocks."""
         vlans = 0 if faults else self.vlans & ~unite(block.vlans for block in blocks)
         all_faults = (*self.faults, *faults)

@@ -27,7 +27,7 @@ class Network:
         links: one for each cable, in the order of the cables, so that two states can be compared link by link.
     """
 
-    def __init__(self, switches: Mapping[str, Switch], cabling: NetworkCabling, like: "Network | None" = None) -> None:
+    def __init__(self, switches: Mapping[str, Switch], cabling: NetworkCabling, like: Network | None = None) -> None:
         """Build the state. What it has in common with `like`, a state with the same cabling, is not computed again."""
         self.switches = switches
         self.cabling = cabling

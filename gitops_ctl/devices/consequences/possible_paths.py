@@ -71,7 +71,7 @@ class PossiblePaths:
         network: Network,
         sources: Mapping[str, VlanSet],
         open_vlans: VlanSet,
-        before: "PossiblePaths | None" = None,
+        before: PossiblePaths | None = None,
     ) -> None:
         self._network = network
         self._sources = sources

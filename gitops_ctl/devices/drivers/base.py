@@ -211,8 +211,8 @@ class ConfigDriver(Protocol):
 
     def connect(
         self,
-        client: "NetconfSessionFactory",
-        endpoint: "SshEndpoint",
+        client: NetconfSessionFactory,
+        endpoint: SshEndpoint,
         list_secrets: Callable[[], Iterable[str]] = tuple,
     ) -> AbstractAsyncContextManager[ConfigSession]:
         """Get a session from the client. The text of the device's errors is redacted of the listed secrets."""

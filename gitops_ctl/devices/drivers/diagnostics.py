@@ -40,7 +40,7 @@ class Diagnostics(Protocol):
         """Return True for the output of a ping without any answer."""
 
     async def ping(
-        self, session: "NetconfSession", target: PingTarget, clock: Clock
+        self, session: NetconfSession, target: PingTarget, clock: Clock
     ) -> DeviceReading[list[HealthEntry]] | None:
         """Ping `target` from the device over NETCONF, and return the result as one entry.
 

@@ -53,7 +53,7 @@ class NetconfImporter:
     def __init__(self, driver: NetconfDriver) -> None:
         self._driver = driver
 
-    async def read(self, session: "NetconfSession") -> tuple[etree._Element | None, DeviceProfile]:
+    async def read(self, session: NetconfSession) -> tuple[etree._Element | None, DeviceProfile]:
         """Read the running configuration in the driver's models, without a lock. Return it, or None, and the profile.
 
         The profile has the device's release and platform.
@@ -111,7 +111,7 @@ class NetconfImporter:
         """Return the annotation with a device's facts, or "". `hidden` is the result of `list_text_only`, if any."""
         return ""
 
-    def check_import(self, configuration: JsonObject) -> "Iterable[ObjectDiagnostic]":
+    def check_import(self, configuration: JsonObject) -> Iterable[ObjectDiagnostic]:
         """Return what `check` would report for imported data. A device's real configuration can have such problems."""
         profile = self.build_profile("", "")
         return profile.dialect.check_data(configuration, profile, ())
@@ -129,7 +129,7 @@ def load_importer(driver: str) -> NetconfImporter:
     return NetconfImporter(config)
 
 
-async def read_whole_device(session: "NetconfSession") -> DeviceRead:
+async def read_whole_device(session: NetconfSession) -> DeviceRead:
     """Read a device with the driver that its hello calls for."""
     driver = detect_driver(session.capabilities)
     return DeviceRead(driver, *await load_importer(driver).read(session))

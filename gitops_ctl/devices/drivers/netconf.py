@@ -129,8 +129,8 @@ class NetconfDriver(ABC):
     @asynccontextmanager
     async def connect(
         self,
-        client: "NetconfSessionFactory",
-        endpoint: "SshEndpoint",
+        client: NetconfSessionFactory,
+        endpoint: SshEndpoint,
         list_secrets: Callable[[], Iterable[str]] = tuple,
     ) -> AsyncIterator[NetconfConfigSession]:
         async with client.session(endpoint) as session:

@@ -5,7 +5,7 @@ read lists what it could not get in `DeviceReading.gaps`, and raises only if the
 """
 
 from collections.abc import AsyncIterator, Sequence
-from typing import Final, Protocol, TypeVar, runtime_checkable
+from typing import Final, Protocol, runtime_checkable
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfSession
@@ -29,8 +29,6 @@ from gitops_ctl.devices.apps.model import AppInventory, AppSpec, AppStep, AppWor
 from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
 from gitops_ctl.devices.model.port_lists import LearnedVlans
 from gitops_ctl.devices.model.routes import ObservedRouting, RouteNeed, RoutingScope
-
-T = TypeVar("T")
 
 
 class StateReader(Protocol):
@@ -168,7 +166,7 @@ UPGRADE: Final[DriverCapability[UpgradeDriver]] = DriverCapability("upgrade")
 APPS: Final[DriverCapability[AppHost]] = DriverCapability("apps")
 
 
-def require_capability(driver: str, capability: DriverCapability[T]) -> T:
+def require_capability[T](driver: str, capability: DriverCapability[T]) -> T:
     """Load a capability, or raise Unavailable, which a worker reports as it does a device that it cannot reach."""
     if not supports(driver, capability.name):
         raise Unavailable(f"driver {driver or 'none'} does not support the capability {capability.name}")

@@ -9,13 +9,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache
 from pkgutil import resolve_name
-from typing import Final, Generic, TypeVar, cast
+from typing import Final, cast
 
 from gitops_ctl.api.names import ENV_DRIVERS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-
-T = TypeVar("T")
 
 ENTRY_POINT_GROUP: Final = "gitops_ctl.drivers"
 
@@ -29,7 +27,7 @@ DRIVERS: Final[dict[str, str]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class DriverCapability(Generic[T]):
+class DriverCapability[T]:
     """A feature that a driver may offer. `T` is the protocol that the driver then implements."""
 
     name: str
@@ -52,7 +50,7 @@ class Driver:
     rollback_advice: str = "enable confirmed commits on it so that it can roll back"
     yang_prefix: str = ""
 
-    def load(self, capability: DriverCapability[T]) -> T:
+    def load[T](self, capability: DriverCapability[T]) -> T:
         return cast("T", resolve_name(self.capabilities[capability.name]))
 
 
@@ -105,7 +103,7 @@ def list_drivers(capability: str) -> list[str]:
     return [name for name in list_driver_paths() if supports(name, capability)]
 
 
-def load_capability(name: str, capability: DriverCapability[T]) -> T:
+def load_capability[T](name: str, capability: DriverCapability[T]) -> T:
     """Import and return a capability of the driver `name`. Raises LookupError if it lacks it or does not exist.
 
     Callers check `supports` first, to give a message of their own.

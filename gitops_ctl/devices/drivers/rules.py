@@ -4,14 +4,11 @@ They are apart from `operations` so that the manager and `gitops-ctl check` load
 """
 
 from collections.abc import Callable, Iterable
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.apps.model import AppProblem, AppSpec, PodInputs
 from gitops_ctl.devices.drivers.registry import DriverCapability, list_drivers, load_capability
-
-T = TypeVar("T")
-P = TypeVar("P")
 
 
 class ReleaseRules(Protocol):
@@ -49,7 +46,7 @@ RELEASES: Final[DriverCapability[ReleaseRules]] = DriverCapability("releases")
 PODS: Final[DriverCapability[PodTranslator]] = DriverCapability("pods")
 
 
-def list_problems(capability: DriverCapability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
+def list_problems[T, P](capability: DriverCapability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
     """Run `check` with each driver that has the capability, for a document that names no driver.
 
     Return an empty list if any driver accepts the document, and otherwise the problems that the first one finds.

@@ -30,7 +30,7 @@ class AppNetwork(NamedTuple):
     vlan: int = 0
 
     @classmethod
-    def from_hosting(cls, hosting: JsonObject) -> "AppNetwork":
+    def from_hosting(cls, hosting: JsonObject) -> AppNetwork:
         """Return the network that a `spec.appHosting` gives to new applications."""
         return cls(get_str(hosting, "interface"), get_int(hosting, "vlan"))
 

@@ -6,14 +6,12 @@ because plans, policies and ledgers are exchanged with Go programs.
 
 import hashlib
 from collections.abc import Iterable, Mapping
-from typing import Final, TypeVar
+from typing import Final
 
 import msgspec
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-
-V = TypeVar("V")
 
 _ESCAPES: Final = {
     escaped.encode(): f"\\u{ord(escaped):04x}".encode() for escaped in ("<", ">", "&", "\u2028", "\u2029")
@@ -61,12 +59,12 @@ def _to_plain(value: JsonValue) -> JsonValue:
     return value
 
 
-def sorted_map(mapping: Mapping[str, V]) -> dict[str, V]:
+def sorted_map[V](mapping: Mapping[str, V]) -> dict[str, V]:
     """Sort a mapping by key in byte order, as Go encodes a map."""
     return {key: mapping[key] for key in sorted(mapping)}
 
 
-def order_fields(obj: Mapping[str, V], keys: Iterable[str]) -> dict[str, V]:
+def order_fields[V](obj: Mapping[str, V], keys: Iterable[str]) -> dict[str, V]:
     """Return the fields named in `keys` that are present, in the order of `keys`."""
     return {name: obj[name] for name in keys if name in obj}
 

@@ -94,7 +94,7 @@ class NetworkRules:
     minimum_headroom: int | None = None
 
     @classmethod
-    def from_json(cls, obj: JsonObject) -> "NetworkRules":
+    def from_json(cls, obj: JsonObject) -> NetworkRules:
         """Parse the stored rules. `requireCompleteEvidence` defaults to true, as on the API server."""
         return cls(
             require_complete=get_bool(obj, "requireCompleteEvidence", default=True),
@@ -115,7 +115,7 @@ class ExpectedProducer:
     device_identity_hash: str
 
     @classmethod
-    def from_device(cls, device: Device) -> "ExpectedProducer":
+    def from_device(cls, device: Device) -> ExpectedProducer:
         """Use the device's proven network worker and recorded chassis. Unknown values are empty."""
         worker = device.network_worker_revision
         bound = device.node_identity

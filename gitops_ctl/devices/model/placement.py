@@ -51,6 +51,6 @@ def _matches_requirement(requirement: JsonObject, labels: JsonObject) -> bool:
         return matches_expression(key, operator, values, labels)
     try:
         difference = int(get_str(labels, key)) - int(str(values[0]))
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return False
     return difference > 0 if operator == "Gt" else difference < 0

@@ -84,6 +84,6 @@ def is_time_zone(name: str) -> bool:
     """Return True if this machine knows an IANA time zone of that name."""
     try:
         ZoneInfo(name)
-    except (ZoneInfoNotFoundError, ValueError, OSError):
+    except ZoneInfoNotFoundError, ValueError, OSError:
         return False
     return True

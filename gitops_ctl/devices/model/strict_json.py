@@ -126,7 +126,7 @@ class _Decoder:
         return _InvalidValue(message)
 
 
-def _raise_first_error(value: "JsonValue | _InvalidValue", pointer: str) -> None:
+def _raise_first_error(value: JsonValue | _InvalidValue, pointer: str) -> None:
     """Raise MalformedError for the first invalid value in document order, if any."""
     if isinstance(value, _InvalidValue):
         raise MalformedError(pointer, value.message)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Container, Iterator, Mapping
 from functools import cache, lru_cache, partial
 from ipaddress import IPv4Address
 from random import Random, SystemRandom
-from typing import Final, TypeVar
+from typing import Final
 from xml.sax.saxutils import escape
 
 from lxml import etree
@@ -24,8 +24,6 @@ from gitops_ctl.devices.yang.encoding.masking import find_child_schema
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.text_secrets import SENSITIVE
 from gitops_ctl.devices.yang.values import accepts_text, is_valid_value
-
-T = TypeVar("T")
 
 _PUBLIC_URI: Final = re.compile(
     r"(?:urn:(?:ietf|ieee|cisco|gitops-ctl):|https?://(?:www\.)?(?:cisco\.com|tail-f\.com|openconfig\.net|w3\.org)/)[\w:./-]*"
@@ -214,7 +212,7 @@ class Anonymizer:
         return self.texts.replace(text, kind, lambda candidate: not node or is_valid_value(node, candidate))
 
 
-def anonymize(build: Callable[[Anonymizer], T], *, random: Random | None = None) -> T:
+def anonymize[T](build: Callable[[Anonymizer], T], *, random: Random | None = None) -> T:
     """Call `build` twice with one anonymizer, and return the second result.
 
     `build` must pass all its texts through the anonymizer. The first call only learns the names, secrets and addresses.

@@ -242,7 +242,7 @@ class SelftestReport:
     def count(self, verdict: SelftestVerdict) -> int:
         return sum(result.verdict is verdict for result in self.list_results())
 
-    def omit_text_lines(self) -> "SelftestReport":
+    def omit_text_lines(self) -> SelftestReport:
         """Return the report for a recording. Its anonymizer does not know the names that only the text has."""
         result = self.results.get(TEXT_ONLY.id)
         if result is None:

@@ -249,7 +249,7 @@ class RolloutReconciler:
         """
         try:
             return await self._deps.authorize(obj)
-        except (BlockedError, TransientError):
+        except BlockedError, TransientError:
             unknown = GitBlock(known=False)
             is_deleted = is_terminating(obj)
             if evaluate_control(obj, unknown).control.is_neutral and not is_deleted:

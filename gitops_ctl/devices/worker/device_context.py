@@ -9,7 +9,7 @@ import asyncio
 import math
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from gitops_ctl.api.names import ANNOTATION_SSH_PORT, FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.clock import Clock
@@ -43,7 +43,6 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
-T = TypeVar("T")
 _MAX_PROBLEM_LENGTH = 256
 
 
@@ -103,7 +102,7 @@ class DeviceWorkerDependencies:
         """Return the API path of a CiscoDevice."""
         return DEVICE.path(*key)
 
-    def create_context(self, key: NamespacedName, *, get_cached: Callable[[], JsonObject | None]) -> "DeviceContext":
+    def create_context(self, key: NamespacedName, *, get_cached: Callable[[], JsonObject | None]) -> DeviceContext:
         """Create the context of a device. `get_cached` returns the device from the informer's cache."""
         return DeviceContext(
             key,
@@ -253,7 +252,7 @@ class DeviceContext:
             if server is not None and server.login.turns is not None:
                 server.login.turns.allow_one_try()
 
-    async def run_until_rotated(self, coroutine: Coroutine[Any, Any, T]) -> T:
+    async def run_until_rotated[T](self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Await a read of the device, and abort it if new credentials are loaded. Never use it to change the device.
 
         Raises:

@@ -59,5 +59,5 @@ def _decode_value(encoded: str) -> bytes:
     """Decode a Secret's value. Invalid base64 becomes an empty value, which its user then reports as missing."""
     try:
         return base64.b64decode(encoded, validate=True)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return b""

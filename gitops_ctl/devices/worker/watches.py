@@ -5,14 +5,12 @@ Each task must log its own exceptions. No task ends another.
 
 import asyncio
 from collections.abc import Collection, Coroutine
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from gitops_ctl.core.tasks import cancel_tasks
 
-K = TypeVar("K")
 
-
-class KeyedTasks(Generic[K]):
+class KeyedTasks[K]:
     """Starts, awaits and cancels asyncio tasks, one for each key."""
 
     def __init__(self) -> None:

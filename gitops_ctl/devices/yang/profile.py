@@ -61,7 +61,7 @@ class DeviceProfile:
     product: ClassVar[str]
     releases: ClassVar[tuple[str, ...]]
     platform_names: ClassVar[Mapping[str, str]]
-    dialect: ClassVar["Dialect"]
+    dialect: ClassVar[Dialect]
 
     release: str = ""
     platform: str = ""
@@ -193,14 +193,14 @@ class Dialect:
 
     def check_data(
         self, configuration: JsonObject, profile: DeviceProfile, secret_pointers: Collection[str]
-    ) -> "Iterable[ObjectDiagnostic]":
+    ) -> Iterable[ObjectDiagnostic]:
         """Hook for a driver's own checks of configuration data that the mapping tables accept. Default: no problems.
 
         `secret_pointers` are the JSON pointers of the values that come from secrets.
         """
         return ()
 
-    def check_edit(self, before: JsonObject, after: JsonObject) -> "Iterable[ObjectDiagnostic]":
+    def check_edit(self, before: JsonObject, after: JsonObject) -> Iterable[ObjectDiagnostic]:
         """Hook for the errors in an edit of valid data, for which `commit` refuses it. Default: none."""
         return ()
 
@@ -212,7 +212,7 @@ class Dialect:
         """Hook for those of these notes that are about VLANs, so that a preview can say each once. Default: none."""
         return ()
 
-    def read_switch(self, configuration: JsonObject) -> "Switch | None":
+    def read_switch(self, configuration: JsonObject) -> Switch | None:
         """Hook to summarize valid data for the model of the network. Default: None, and the device is not modelled."""
         return None
 
@@ -220,7 +220,7 @@ class Dialect:
         """Hook to give `read_switch` the settings of ports that are among a device's facts. Default: none are."""
         return configuration
 
-    def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterable["UnjudgedEdit"]:
+    def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterable[UnjudgedEdit]:
         """Hook for the parts of an edit that can disturb traffic, and that `read_switch` leaves out. Default: none."""
         return ()
 

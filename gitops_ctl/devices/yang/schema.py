@@ -78,7 +78,7 @@ class NodeRules:
         """Hook to map the ids of sibling nodes that are the same setting to one id. The default returns it as is."""
         return node_id
 
-    def finish_writing(self, element: "etree._Element", schema: "YangNode") -> None:
+    def finish_writing(self, element: etree._Element, schema: YangNode) -> None:
         """Hook to adjust in place the XML of a node that is sent whole to a device. The default does nothing."""
 
 
@@ -109,8 +109,8 @@ class YangNode:
     secret: bool = False
     compare: Converter | None = None
     rules: NodeRules = field(default=NodeRules(), repr=False)
-    children: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
-    missing: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
+    children: Mapping[str, YangNode] = field(default_factory=dict, repr=False)
+    missing: Mapping[str, YangNode] = field(default_factory=dict, repr=False)
     other_defaults: Mapping[str, str] = field(default_factory=dict, repr=False)
     tag: str = field(init=False, repr=False)
     names_by_tag: Mapping[str, str] = field(init=False, repr=False)
@@ -122,13 +122,13 @@ class YangNode:
         self.has_value = any(member.base != "empty" for member in self.type)
 
     @property
-    def key_nodes(self) -> tuple["YangNode", ...]:
+    def key_nodes(self) -> tuple[YangNode, ...]:
         """The leaves that identify an entry. The value of a leaf-list entry is its key."""
         if self.kind == "leaf-list":
             return (self,)
         return tuple(map(self.children.__getitem__, self.keys)) if self.keys else ()
 
-    def excludes(self, sibling: "YangNode") -> bool:
+    def excludes(self, sibling: YangNode) -> bool:
         """Return True if the two nodes are in different cases of one choice."""
         for (choice, case), (other_choice, other_case) in zip(self.cases, sibling.cases, strict=False):
             if choice != other_choice:

@@ -111,7 +111,7 @@ class SecretMask:
         """Decrypt the result of `seal`. Return "" if it is damaged or was made with another key."""
         try:
             return self._build_cipher().decrypt(base64.b64decode(sealed), None).decode()
-        except (InvalidTag, ValueError):
+        except InvalidTag, ValueError:
             return ""
 
     def _build_cipher(self) -> AESSIV:

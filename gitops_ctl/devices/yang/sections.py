@@ -8,19 +8,17 @@ see `tree.defer_section`.
 import hashlib
 from collections.abc import Hashable
 from threading import Lock
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 import msgspec
 
 from gitops_ctl.core.lru import LruCache
 
-T = TypeVar("T")
-
 _ENTRY_BYTES: Final = 300
 """About what an entry takes besides its result."""
 
 
-class SectionCache(Generic[T]):
+class SectionCache[T]:
     """An LRU cache of about `limit_bytes`, which threads may share. Results must be immutable and hold no secret.
 
     The key None stands for a section that has no digest. Nothing is kept for it.

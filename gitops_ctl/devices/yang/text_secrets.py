@@ -94,5 +94,5 @@ def _has_signs(value: object) -> bool:
     """Return False if nothing in a value can hold a secret. It searches the JSON text, which is much faster than a walk."""
     try:
         return _SIGNS.search(msgspec.json.encode(value).lower()) is not None
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return True

@@ -40,7 +40,7 @@ class ConfigNode:
     node_id: NodeId = ()
     keys: tuple[str, ...] = ()
     value: str = ""
-    children: dict[NodeId, "ConfigNode"] = field(default_factory=dict)
+    children: dict[NodeId, ConfigNode] = field(default_factory=dict)
     exists: bool = True
     absent: bool = False
     declared: bool = False
@@ -55,7 +55,7 @@ class ConfigNode:
     explicit: bool = False
     pointer: str = ""
     unmapped: dict[str, list[bytes]] | None = None
-    stored: tuple["ConfigNode", ...] = ()
+    stored: tuple[ConfigNode, ...] = ()
 
     @property
     def key(self) -> str:
@@ -129,7 +129,7 @@ class _DeferredSection(ConfigNode):
 
     load: Callable[[], ConfigNode] | None = field(default=None, init=False)
 
-    def __copy__(self) -> "_DeferredSection":
+    def __copy__(self) -> _DeferredSection:
         return replace(self)
 
     if not TYPE_CHECKING:  # a type checker would accept any attribute

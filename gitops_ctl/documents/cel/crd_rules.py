@@ -143,7 +143,7 @@ def _make_evaluator(_nothing: object) -> Callable[[_Request], list[bool | None]]
     from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415
 
     @cache
-    def compile_rule(text: str) -> "CelExpression | None":
+    def compile_rule(text: str) -> CelExpression | None:
         try:
             return compile_condition(text, variables=["self"])
         except Refused:

@@ -32,7 +32,7 @@ class AdmissionSubject:
     def operation(self) -> str:
         return "CREATE" if self.before is None else "UPDATE"
 
-    def in_namespace(self, namespace: str) -> "AdmissionSubject":
+    def in_namespace(self, namespace: str) -> AdmissionSubject:
         """Return a copy with `metadata.namespace` set in the new and the old object, as a Sync would set it."""
 
         def within(obj: JsonObject) -> JsonObject:

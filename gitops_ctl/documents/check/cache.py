@@ -9,7 +9,7 @@ import os
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import msgspec
 
@@ -17,8 +17,6 @@ from gitops_ctl import __version__
 from gitops_ctl.documents.check.file_report import FileReport, ReportRow, decode_report
 from gitops_ctl.documents.check.sync_paths import SyncPath
 from gitops_ctl.documents.files.worktree import Stamp
-
-_RunT = TypeVar("_RunT")
 
 _RACY_NS: Final = 2 * 10**9
 """A file modified this shortly before the scan may have changed again without new stat data."""
@@ -100,7 +98,7 @@ class CheckCache:
         """Load the last run, or an empty one if the cache is missing or corrupt."""
         return self.load_as(StoredRun) or StoredRun()
 
-    def load_as(self, kind: type[_RunT]) -> _RunT | None:
+    def load_as[RunT](self, kind: type[RunT]) -> RunT | None:
         """Load the last saved value as the type `kind`.
 
         Return None if the file is missing, corrupt, too large, of another type, or owned by another user.
@@ -113,7 +111,7 @@ class CheckCache:
             if hashlib.sha256(payload).hexdigest().encode() != digest:
                 return None
             return msgspec.json.decode(payload, type=kind)
-        except (OSError, ValueError, msgspec.DecodeError):
+        except OSError, ValueError, msgspec.DecodeError:
             return None
 
     def save(self, run: object) -> None:
@@ -126,7 +124,7 @@ class CheckCache:
             with os.fdopen(handle, "wb") as out:
                 out.write(digest + b"\n" + payload)
             Path(temporary).replace(self._file)
-        except (OSError, UnicodeEncodeError):
+        except OSError, UnicodeEncodeError:
             return
 
 

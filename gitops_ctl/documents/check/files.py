@@ -107,7 +107,7 @@ def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
 
 def open_policy_sandbox(
     policies: Sequence[JsonObject], params: Mapping[str, JsonObject]
-) -> AbstractContextManager["PolicySandbox | None"]:
+) -> AbstractContextManager[PolicySandbox | None]:
     """Return a context with the sandbox that evaluates the result of `load_policies`, or with None if that is empty."""
     if not policies:
         return nullcontext()

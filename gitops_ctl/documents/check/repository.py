@@ -54,7 +54,7 @@ class AcceptedVersion:
     """The revision that policies see as `oldObject`: its tree ID and a function that loads its documents."""
 
     tree: str
-    load: Callable[[], "DocumentSet"]
+    load: Callable[[], DocumentSet]
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,7 @@ class CheckRequest:
     prepare: Callable[[], None] | None = None
     set_rule_kinds: frozenset[GroupKind] = frozenset()
     shared_rule_kinds: frozenset[GroupKind] = frozenset()
-    render: Callable[["CheckRequest", Sequence[str], Sequence[str]], RenderReport] | None = None
+    render: Callable[[CheckRequest, Sequence[str], Sequence[str]], RenderReport] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -323,7 +323,7 @@ def _check(request: CheckRequest, paths: Sequence[str], files: _Files) -> list[F
     return check_files(paths, inputs, processes=request.processes)
 
 
-def _build_old_versions(root: Path, old: "DocumentSet", sync_paths: SyncPathIndex) -> OldVersions:
+def _build_old_versions(root: Path, old: DocumentSet, sync_paths: SyncPathIndex) -> OldVersions:
     return OldVersions(
         (*old.documents, *old.duplicates),
         sync_paths=sync_paths.merge(old.sync_paths),
@@ -446,14 +446,14 @@ def _find_sharing(visible: Sequence[FileReport], kinds: frozenset[GroupKind]) ->
     return {name for name, target in uses if counts[target] > 1}
 
 
-def _load_documents(root: Path, paths: Iterable[str]) -> list["Document"]:
+def _load_documents(root: Path, paths: Iterable[str]) -> list[Document]:
     from gitops_ctl.documents.loader import load  # noqa: PLC0415
 
     return [document for path in paths for document in load((root / path).read_bytes(), file=path).documents]
 
 
 def _locate_diagnostic(
-    report: FileReport, index: int, diagnostic: ObjectDiagnostic, documents: Sequence["Document"]
+    report: FileReport, index: int, diagnostic: ObjectDiagnostic, documents: Sequence[Document]
 ) -> Diagnostic:
     name = report.nodes[index].id
     line = report.lines[index]

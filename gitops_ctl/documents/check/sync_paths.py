@@ -18,7 +18,13 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.renderers import is_renderer_file, list_parents
-from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY, EntryT, FileSelection, has_ignore_name, select_files
+from gitops_ctl.documents.files.selection import (
+    CONTROL_DIRECTORY,
+    FileSelection,
+    SelectableFile,
+    has_ignore_name,
+    select_files,
+)
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 if TYPE_CHECKING:
@@ -75,7 +81,7 @@ class SyncPathIndex:
         """Return the target namespaces of the Syncs that read a file."""
         return sorted({namespace for directory in self.list_readers(file) for namespace in self.syncs[directory]})
 
-    def merge(self, before: "SyncPathIndex") -> "SyncPathIndex":
+    def merge(self, before: SyncPathIndex) -> SyncPathIndex:
         """Return a copy with the Sync directories of an earlier revision added. This index wins a conflict."""
         return SyncPathIndex({**before.syncs, **self.syncs}, {**before.unignored, **self.unignored}, self.decrypting)
 
@@ -104,7 +110,7 @@ class RenderedFiles:
         return is_claim or self.has(problem.file, plain)
 
 
-def find_sync_paths(documents: Iterable["Document"]) -> tuple[SyncPath, ...]:
+def find_sync_paths(documents: Iterable[Document]) -> tuple[SyncPath, ...]:
     """Return the paths of the Syncs among the documents."""
     return tuple(
         SyncPath(
@@ -118,7 +124,7 @@ def find_sync_paths(documents: Iterable["Document"]) -> tuple[SyncPath, ...]:
     )
 
 
-def select_per_sync(
+def select_per_sync[EntryT: SelectableFile](
     entries: Iterable[EntryT],
     *,
     paths: Iterable[str],
@@ -161,14 +167,14 @@ def select_per_sync(
     return _merge_selections(selections, files), SyncPathIndex(syncs, unignored, frozenset(decrypting))
 
 
-def _slice_directory(ordered: Sequence[EntryT], directory: str) -> Sequence[EntryT]:
+def _slice_directory[EntryT: SelectableFile](ordered: Sequence[EntryT], directory: str) -> Sequence[EntryT]:
     """Return the entries under a directory from a sorted list. `0` is the character after the slash."""
     if not directory:
         return ordered
     return ordered[bisect_left(ordered, f"{directory}/", key=_PATH) : bisect_left(ordered, f"{directory}0", key=_PATH)]
 
 
-def _merge_selections(
+def _merge_selections[EntryT: SelectableFile](
     selections: Sequence[FileSelection[EntryT]], files: Mapping[str, EntryT]
 ) -> FileSelection[EntryT]:
     """Merge several file selections into one that reads exactly `files`. None of those is hidden or unrendered."""
@@ -195,7 +201,7 @@ class OldVersions:
     """
 
     def __init__(
-        self, documents: Iterable["Document"], *, sync_paths: SyncPathIndex, exists: Callable[[str], bool]
+        self, documents: Iterable[Document], *, sync_paths: SyncPathIndex, exists: Callable[[str], bool]
     ) -> None:
         """Index the documents of the base revision. `exists` reports whether a file still exists at a path."""
         self._sync_paths = sync_paths
@@ -204,7 +210,7 @@ class OldVersions:
             self._by_id.setdefault(document.id, []).append((document.file, document.tree))
         self._deleted = {file for versions in self._by_id.values() for file, _ in versions if not exists(file)}
 
-    def find(self, document: "Document") -> JsonObject | None:
+    def find(self, document: Document) -> JsonObject | None:
         """Return the previous version of a document, or None.
 
         One in the same file is preferred, then the nearest in the same Sync, then the nearest in a deleted file.

@@ -71,7 +71,7 @@ class YamlLevel:
                 raise self.error("PathAbsent", f'there is no "{step}" here', at=nodes[-1].start.line)
         return tuple(nodes)
 
-    def open_embedded(self, document: int, steps: tuple[str, ...]) -> "YamlLevel":
+    def open_embedded(self, document: int, steps: tuple[str, ...]) -> YamlLevel:
         """Parse the YAML embedded in the literal block at `steps`.
 
         Raises:

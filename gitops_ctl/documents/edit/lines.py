@@ -47,7 +47,7 @@ class SpliceText:
         """Encode the text in its original format."""
         return ((_BOM if self.has_bom else "") + self.text.replace("\n", self.newline)).encode()
 
-    def apply_changes(self, changes: Iterable[LineChange]) -> "SpliceText":
+    def apply_changes(self, changes: Iterable[LineChange]) -> SpliceText:
         """Return the text with non-overlapping changes applied. Changes at the same line keep their order."""
         lines = list(self.lines)
         ordered = sorted(enumerate(changes), key=lambda item: (item[1].first, item[1].last, item[0]), reverse=True)

@@ -56,25 +56,25 @@ class YamlNode:
     style: str = ""
     tag: str = ""
     anchor: str = ""
-    entries: tuple[tuple["YamlNode", "YamlNode"], ...] = ()
-    items: tuple["YamlNode", ...] = ()
+    entries: tuple[tuple[YamlNode, YamlNode], ...] = ()
+    items: tuple[YamlNode, ...] = ()
 
     @property
     def is_merge(self) -> bool:
         return self.kind == "scalar" and self.style == "" and self.value == MERGE
 
     @property
-    def children(self) -> tuple[tuple[str | None, "YamlNode | None", "YamlNode"], ...]:
+    def children(self) -> tuple[tuple[str | None, YamlNode | None, YamlNode], ...]:
         """The (pointer segment, key, value) of each child. List items have no key; non-scalar keys have no segment."""
         if self.kind == "list":
             return tuple((str(index), None, item) for index, item in enumerate(self.items))
         return tuple((key.value if key.kind == "scalar" else None, key, value) for key, value in self.entries)
 
-    def get_entry(self, name: str) -> tuple["YamlNode", "YamlNode"] | None:
+    def get_entry(self, name: str) -> tuple[YamlNode, YamlNode] | None:
         """Return the key and value nodes of a mapping's own field, or None. Merge keys are not followed."""
         return next((entry for entry in self.entries if entry[0].kind == "scalar" and entry[0].value == name), None)
 
-    def walk(self) -> Iterator["YamlNode"]:
+    def walk(self) -> Iterator[YamlNode]:
         """Yield this node and its descendants in source order."""
         yield self
         for key, value in self.entries:

@@ -129,7 +129,7 @@ def is_equivalent(first: MaybeValue, other: MaybeValue) -> bool:
     if isinstance(first, Mapping) and isinstance(other, Mapping):
         return first.keys() == other.keys() and all(is_equivalent(first[key], other[key]) for key in first)
     if is_list(first) and is_list(other):
-        return len(first) == len(other) and all(map(is_equivalent, first, other))
+        return len(first) == len(other) and all(map(is_equivalent, first, other, strict=True))
     if is_scalar(first) and is_scalar(other):
         return first is other is None or (
             first is not None and other is not None and to_token(first) == to_token(other)

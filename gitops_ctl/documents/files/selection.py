@@ -7,7 +7,7 @@ instead of selected.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final, Generic, NamedTuple, Protocol, TypeVar
+from typing import Final, NamedTuple, Protocol
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.folded_name import fold_name
@@ -39,9 +39,6 @@ class SelectableFile(Protocol):
     def mode(self) -> int: ...
 
 
-EntryT = TypeVar("EntryT", bound=SelectableFile)
-
-
 class TreeFile(NamedTuple):
     """An entry of a Git tree or directory, with its Git mode and object ID. The ID is empty outside Git."""
 
@@ -51,7 +48,7 @@ class TreeFile(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class FileSelection(Generic[EntryT]):
+class FileSelection[EntryT: SelectableFile]:
     """The files under a path, by category.
 
     Attributes:
@@ -100,7 +97,9 @@ def is_symlink(entry: SelectableFile) -> bool:
     return entry.mode & _FORMAT == _SYMLINK
 
 
-def select_files(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], bytes]) -> FileSelection[EntryT]:
+def select_files[EntryT: SelectableFile](
+    entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], bytes]
+) -> FileSelection[EntryT]:
     """Classify the entries under `path` as documents, hidden files or errors, honoring ignore files.
 
     `read` returns an entry's content as Git stores it; for a symlink, that is its target. Among the entries above
@@ -136,7 +135,7 @@ def select_files(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT
     )
 
 
-def _find_unrendered(
+def _find_unrendered[EntryT: SelectableFile](
     ordered: Sequence[EntryT],
     files: Sequence[EntryT],
     *,
@@ -251,7 +250,7 @@ def format_path(path: str) -> str:
     return path if is_valid else path.encode("unicode_escape").decode()[:MAX_PATH_LENGTH]
 
 
-def check_path(entry: EntryT, *, read: Callable[[EntryT], bytes]) -> Diagnostic | None:
+def check_path[EntryT: SelectableFile](entry: EntryT, *, read: Callable[[EntryT], bytes]) -> Diagnostic | None:
     """Return an error for a symlink, a submodule, or a document file with an unprintable or too long path, else None.
 
     `read` gives a symlink's target, for the message.

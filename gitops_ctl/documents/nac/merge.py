@@ -91,7 +91,7 @@ class Merger:
                 index.add(item, check=bool(matches) or not may_merge)
         return [self.merge(item.nodes) for item in result]
 
-    def _absorb(self, target: "_Item", item: "_Item") -> "_Item":
+    def _absorb(self, target: _Item, item: _Item) -> _Item:
         node = item.nodes[0]
         shared = target.scalars.keys() & item.scalars.keys()
         if ("id" in target.scalars) != ("id" in item.scalars) or all(_is_flag(item.scalars[key]) for key in shared):
@@ -165,7 +165,7 @@ class _Item:
     scalars: Scalars
     position: int = 0
 
-    def matches(self, other: "_Item") -> bool:
+    def matches(self, other: _Item) -> bool:
         shared = self.scalars.keys() & other.scalars.keys()
         return bool(shared) and all(self.scalars[key] == other.scalars[key] for key in shared)
 

@@ -58,17 +58,17 @@ class Node:
     value: Any
     origin: Origin
     layer: str = ""
-    overrode: "Node | None" = None
-    variables: "tuple[tuple[str, Node], ...]" = ()
+    overrode: Node | None = None
+    variables: tuple[tuple[str, Node], ...] = ()
     is_block: bool = False
     spelling: str = ""
     needs_model: bool = False
 
-    def replace_value(self, value: Any) -> "Node":
+    def replace_value(self, value: Any) -> Node:
         """Return a node with another value and the same origin, layer, overridden value and variables."""
         return Node(value, self.origin, self.layer, self.overrode, self.variables)
 
-    def copy_to_layer(self, layer: str) -> "Node":
+    def copy_to_layer(self, layer: str) -> Node:
         """Return a copy in which every value belongs to `layer`."""
         value = self.value
         if type(value) is dict:
@@ -86,7 +86,7 @@ class Node:
             return [item.to_plain() for item in value]
         return value
 
-    def find_child(self, step: str) -> "Node | None":
+    def find_child(self, step: str) -> Node | None:
         """Return the field or list item that one step of a JSON pointer names, or None if there is none."""
         child: Node | None = None
         if type(self.value) is dict:

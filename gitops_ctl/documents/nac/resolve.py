@@ -44,7 +44,7 @@ class DeviceSelection:
         """Return the documents to merge."""
         return load_data(files, inputs, problems, product=product)
 
-    def widen(self) -> "DeviceSelection":
+    def widen(self) -> DeviceSelection:
         """Return the selection to use instead if the data has several products."""
         return self
 

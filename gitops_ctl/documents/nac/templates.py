@@ -39,7 +39,7 @@ class SourceText:
         self._origins: dict[int, Origin] = {}
 
     @classmethod
-    def from_node(cls, node: Node) -> "SourceText":
+    def from_node(cls, node: Node) -> SourceText:
         if node.is_block:
             return cls(node.value, Origin(node.origin.file, node.origin.line + 1), is_file=False)
         return cls(node.value, node.origin, is_file=False)
@@ -97,7 +97,7 @@ def _add_spellings(node: Node, plain: Any) -> Any:
     if type(plain) is dict:
         return {key: _add_spellings(node.value[key], child) for key, child in plain.items()}
     if type(plain) is list:
-        return list(map(_add_spellings, node.value, plain))
+        return list(map(_add_spellings, node.value, plain, strict=False))
     return SpelledValue(plain, node.spelling) if node.spelling and type(plain) is not str else plain
 
 

@@ -33,7 +33,7 @@ def split_json(text: bytes) -> list[bytes]:
             if source[position] != "{":
                 break
             starts.append(position)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         pass  # parse_json reports it
     return [source[start:end].encode() for start, end in zip(starts, [*starts[1:], None], strict=True)]
 

@@ -51,7 +51,7 @@ VALUE_SIZE: Final = 8
 
 _MAX_SHARED_LENGTH: Final = 64
 _share: Final = lru_cache(maxsize=4096)(str)
-"""Returns one object for equal keys, which are half of a parsed fleet. Python 3.12 never frees what `intern` keeps."""
+"""Returns one object for equal keys, which are half of a parsed fleet."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +149,7 @@ class _RedefiningComposer(Composer, BoundedComposer):
         BoundedComposer.__init__(self, text, depth=depth)
         Composer.__init__(self)
 
-    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+    def compose_node(self, parent: yaml.Node | None, index: yaml.Node | int | None) -> yaml.Node:
         event: Any = self.peek_event()  # a node event, with a mark of the C parser
         if not isinstance(event, yaml.AliasEvent):
             self.anchors.pop(event.anchor, None)

@@ -139,7 +139,7 @@ def _list_problems(window: JsonObject) -> Iterator[tuple[str, str]]:
             )
     try:
         ZoneInfo(get_str(window, "timeZone", default="UTC"))
-    except (ZoneInfoNotFoundError, ValueError, OSError):
+    except ZoneInfoNotFoundError, ValueError, OSError:
         yield "timeZone", "is not an IANA time zone such as Europe/Berlin"
 
 

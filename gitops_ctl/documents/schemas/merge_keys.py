@@ -24,9 +24,9 @@ class MergeKeys:
         defaults: default values of the key fields.
     """
 
-    fields: dict[str, "MergeKeys"] = field(default_factory=dict)
-    entries: "MergeKeys | None" = None
-    values: "MergeKeys | None" = None
+    fields: dict[str, MergeKeys] = field(default_factory=dict)
+    entries: MergeKeys | None = None
+    values: MergeKeys | None = None
     keys: tuple[str, ...] | None = None
     defaults: JsonObject = field(default_factory=dict)
 

@@ -27,13 +27,15 @@ def check_own_kind(document: Document) -> Iterator[ObjectDiagnostic]:
     if document.id.group not in (GROUP, ICHOR_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP):
         return
     # Importing pydantic is a third of the startup time, so do it only for repositories that use these kinds.
-    from gitops_ctl.api.base import parse  # noqa: PLC0415
+    from gitops_ctl.api.base import Model, parse  # noqa: PLC0415
     from gitops_ctl.api.cisco.rollout import RolloutDocument  # noqa: PLC0415
     from gitops_ctl.api.gitops.trust_policy import ConsentDocument  # noqa: PLC0415
     from gitops_ctl.api.kinds import ALL_KINDS  # noqa: PLC0415
     from gitops_ctl.api.schemas.crd import get_custom_kind  # noqa: PLC0415
 
-    models = {GroupKind(get_custom_kind(model).group, model.__name__): model for model in ALL_KINDS} | {
+    models: dict[GroupKind, type[Model]] = {
+        GroupKind(get_custom_kind(model).group, model.__name__): model for model in ALL_KINDS
+    } | {
         CONSENT: ConsentDocument,
         ROLLOUT: RolloutDocument,
     }

@@ -77,7 +77,7 @@ def decrypt_file(file: EncryptedFile, identities: Sequence[Any]) -> DecryptedFil
         documents = [walker.decrypt(document, "") for document in file.documents]
         mac, _ = walker.decrypt_value(get_str(file.metadata, "mac"), get_str(file.metadata, "lastmodified"))
         is_intact = hmac.compare_digest(mac, walker.hash.hexdigest().upper().encode())
-    except (InvalidTag, ValueError):
+    except InvalidTag, ValueError:
         is_intact = False
     if not is_intact:
         raise DecryptionError(f"the MAC of {file.path} does not match; restore the file, and change it only with sops")

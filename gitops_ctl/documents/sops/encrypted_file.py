@@ -77,7 +77,7 @@ def parse_encrypted_file(path: str, data: bytes) -> EncryptedFile | None:
             return _parse_dotenv(path, text)
         is_json = text.lstrip().startswith("{")
         documents = [_parse_json(text)] if is_json else list(_parse_yaml(text))
-    except (ValueError, RecursionError, yaml.YAMLError):
+    except ValueError, RecursionError, yaml.YAMLError:
         return None
     if not documents or not all(isinstance(document, dict) for document in documents) or not is_encrypted(documents[0]):
         return None

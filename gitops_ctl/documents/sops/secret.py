@@ -57,6 +57,6 @@ def _read_entries(secret: JsonObject) -> Mapping[str, tuple[str, bool]]:
         text = str(value)
         try:
             entries[key] = (text, True) if MARKER in text else (b64decode(text).decode(errors="replace"), False)
-        except (binascii.Error, ValueError):
+        except binascii.Error, ValueError:
             continue  # the server refuses it
     return entries | {key: (str(value), False) for key, value in get_object(secret, "stringData").items()}

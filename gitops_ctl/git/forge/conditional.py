@@ -87,6 +87,6 @@ def _is_reusable(response: HttpResponse, *, url: str) -> bool:
         return True
     try:
         items = json.loads(response.body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return not isinstance(items, list) or len(items) < int(size)

@@ -152,7 +152,7 @@ def sign_jwt(login: AppLogin, *, now: datetime) -> str:
     """
     try:
         key = load_pem_private_key(login.private_key, password=None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         key = None
     if not isinstance(key, rsa.RSAPrivateKey):
         raise BlockedError(

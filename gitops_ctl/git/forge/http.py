@@ -171,7 +171,7 @@ class ForgeHttpClient:
         proxy = find_proxy(*get_origin(request.url), environment=os.environ)
         try:
             tls = self._get_tls_context(limits.ca)
-        except (ssl.SSLError, ValueError):
+        except ssl.SSLError, ValueError:
             message = f"{call}: the CA bundle contains no readable certificate"
             raise BlockedError(message, code=ErrorCode.CERTIFICATE_REFUSED) from None
         try:

@@ -96,7 +96,7 @@ def read_marker(body: str) -> MarkerResult:
     match = _MARKER.search(text)
     try:
         stored = msgspec.json.decode(match[1] if match else "", type=_StoredMarker)
-    except (msgspec.DecodeError, ValueError, RecursionError):
+    except msgspec.DecodeError, ValueError, RecursionError:
         return MarkerState.DAMAGED
     if stored.v != 1:
         return MarkerState.DAMAGED

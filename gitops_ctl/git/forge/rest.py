@@ -9,7 +9,7 @@ import re
 from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import Final, NoReturn, TypeVar
+from typing import Final, NoReturn
 from urllib.parse import parse_qsl, quote, urlencode, urlsplit, urlunsplit
 
 from gitops_ctl.core.codes import ErrorCode
@@ -26,8 +26,6 @@ from gitops_ctl.git.forge.errors import (
     TokenRejected,
     Unavailable,
 )
-
-Item = TypeVar("Item")
 
 MAX_PAGES: Final = 100
 _DIVISORS: Final = (2, 5)
@@ -285,7 +283,7 @@ def get_next_link(response: RestResponse, _: int) -> str:
     return ""
 
 
-async def take(items: AsyncIterator[Item], limit: int) -> AsyncIterator[Item]:
+async def take[Item](items: AsyncIterator[Item], limit: int) -> AsyncIterator[Item]:
     """Yield at most `limit` items, without reading unnecessary pages."""
     remaining = limit
     async for item in items:

@@ -56,5 +56,5 @@ def _parse_time(text: str, form: str) -> datetime | None:
         return None
     try:
         return datetime.strptime(text, form).astimezone(UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise AnswerRefused("the forge's expiry date of the token is not a date") from None

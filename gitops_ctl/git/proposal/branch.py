@@ -225,7 +225,7 @@ class ProposalBranch:
         """
         try:
             fetched = await self._git.fetch(replace(self._request, ref=Ref("branch", branch), shallow_only=True))
-        except (NotFound, Refused):
+        except NotFound, Refused:
             return False
         return fetched.tip == commit and await asyncio.to_thread(self._is_signed, commit, like or commit, signer)
 
@@ -340,6 +340,6 @@ def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, bas
         ancestor, ours, theirs = (
             read_file(store, store.links(commit).tree, path) for commit in (parent, proposal, base_tip)
         )
-    except (Refused, NotFound):
+    except Refused, NotFound:
         return True
     return not merge_file(store, path, ancestor=ancestor, ours=ours, theirs=theirs)[0]

@@ -117,7 +117,7 @@ def _write_proposal(store: ObjectStore, parent: str, change: JudgedChange) -> st
     """Return the proposal's commit on `parent`, or None if the edits do not apply there or change nothing."""
     try:
         edited = edit_tree(store, store.links(parent).tree, change.edits)
-    except (SpliceRefused, NotFound):
+    except SpliceRefused, NotFound:
         return None
     if not edited.changed:
         return None

@@ -160,7 +160,7 @@ class ProposalReconciler:
                 manual_steps=manual_steps,
                 branch_text=await self._describe_branch(source, executor, outcome),
             )
-        except (LeadershipLost, InternalError):
+        except LeadershipLost, InternalError:
             raise
         except TokenRejected as error:
             state.rejected_token = state.token
@@ -242,7 +242,7 @@ class ProposalReconciler:
                 return "its GitSource now has a different URL"
             async with self._open_executor(former, proposal, request=ended, before=before, state=state) as executor:
                 await executor.run()
-        except (LeadershipLost, InternalError):
+        except LeadershipLost, InternalError:
             raise
         except GitopsError as error:
             now_s = self._deps.clock.boot_s()

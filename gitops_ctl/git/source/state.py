@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.gitops.kinds import GitSource, GitSourceSpec
 from gitops_ctl.core.errors import GitopsError
@@ -29,8 +29,6 @@ SLOW_S: Final = 5.0
 
 MAX_SLOW_TOTAL: Final = 6
 MAX_SLOW_PER_NAMESPACE: Final = 2
-
-T = TypeVar("T")
 
 
 class SourceOutdated(Exception):
@@ -142,7 +140,7 @@ class GitSourceState:
         dropped = before.keys() - self.retained.keys()
         return bool(result.readings or dropped)
 
-    async def call_remote(self, call: Callable[[], Awaitable[T]]) -> T:
+    async def call_remote[T](self, call: Callable[[], Awaitable[T]]) -> T:
         """Await a remote call that `mark_outdated` can cancel.
 
         Nothing else is interrupted: a verification thread cannot be, and a write should not be.

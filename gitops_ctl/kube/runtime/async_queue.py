@@ -6,12 +6,10 @@ as newer input arrives.
 
 import asyncio
 from collections.abc import Callable, Hashable
-from typing import Generic, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 
-K = TypeVar("K", bound=Hashable)
 Observe = Callable[[str, float], None]
 
 
@@ -19,7 +17,7 @@ class QueueClosed(Exception):
     """The queue was closed and returns no more keys."""
 
 
-class AsyncQueue(Generic[K]):
+class AsyncQueue[K: Hashable]:
     """A work queue bound to one event loop.
 
     `observe` receives controller-runtime's metric names without their prefix: the counters `adds_total` and

@@ -15,7 +15,7 @@ Every domain's `controller.py` follows the same pattern::
 import asyncio
 from collections.abc import Callable, Coroutine, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 import structlog
 
@@ -26,7 +26,6 @@ from gitops_ctl.kube.runtime.controller import Controller, Reconcile, RetryInter
 from gitops_ctl.kube.runtime.informer import Handler, Informer, run_informers
 from gitops_ctl.kube.runtime.workqueue import WorkQueue
 
-T = TypeVar("T")
 Task: TypeAlias = Callable[[], Coroutine[Any, Any, None]]
 OnError: TypeAlias = Callable[[NamespacedName], None]
 
@@ -103,14 +102,14 @@ class ControllerBuilder:
         )
         self.queue = AsyncQueue(queue, clock=client.clock)
 
-    def reconciles(self, informer: Informer[T], handler: Handler[T]) -> None:
+    def reconciles[T](self, informer: Informer[T], handler: Handler[T]) -> None:
         """Register the informer of the reconciled kind, to be run with the controller, and its change handler.
 
         If `handler` raises, the object's own key is enqueued.
         """
         self.watches(informer, handler, on_error=self.queue.add)
 
-    def watches(self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
+    def watches[T](self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
         """Register an informer to be run with the controller, and its change handler. The workers wait for it.
 
         `on_error` is called with the object's key if `handler` raises.
@@ -118,7 +117,7 @@ class ControllerBuilder:
         self._informers.append(informer)
         self.shares(informer, handler, on_error=on_error)
 
-    def shares(self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
+    def shares[T](self, informer: Informer[T], handler: Handler[T], *, on_error: OnError | None = None) -> None:
         """Add a change handler to an informer that another controller runs. The workers wait for that informer.
 
         `on_error` is called with the object's key if `handler` raises.

@@ -6,18 +6,16 @@ are only compared for equality.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Final, Generic, Literal, TypeVar
+from typing import Final, Literal
 
 from gitops_ctl.core.ids import NamespacedName
-
-T = TypeVar("T")
 
 MASS_REMOVAL_MIN_SIZE: Final = 20
 """Minimum cache size for a list to count as a mass removal."""
 
 
 @dataclass(frozen=True, slots=True)
-class CacheEntry(Generic[T]):
+class CacheEntry[T]:
     """An object in an informer cache: its UID, its resource version, and as `value` the part of it that is kept."""
 
     uid: str
@@ -26,7 +24,7 @@ class CacheEntry(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class CacheChange(Generic[T]):
+class CacheChange[T]:
     """One change to a cache. `old` is None for an addition and `new` is None for a deletion."""
 
     kind: Literal["added", "modified", "deleted"]
@@ -43,7 +41,7 @@ class CacheChange(Generic[T]):
         )
 
 
-def diff_relist(
+def diff_relist[T](
     *, cached: Mapping[NamespacedName, CacheEntry[T]], listed: Mapping[NamespacedName, CacheEntry[T]]
 ) -> list[CacheChange[T]]:
     """Return the changes that turn `cached` into `listed`, deletions first.
@@ -64,7 +62,7 @@ def diff_relist(
     return changes
 
 
-def is_mass_removal(changes: Iterable[CacheChange[T]], *, cached: int) -> bool:
+def is_mass_removal[T](changes: Iterable[CacheChange[T]], *, cached: int) -> bool:
     """Return True if a list drops more than half of a cache of 20 or more objects.
 
     This can mean that the API server is reading from an empty store.
@@ -73,7 +71,7 @@ def is_mass_removal(changes: Iterable[CacheChange[T]], *, cached: int) -> bool:
     return cached >= MASS_REMOVAL_MIN_SIZE and 2 * removed > cached
 
 
-class Cache(Generic[T]):
+class Cache[T]:
     """An informer's objects by namespace and name, with optional indexes. Values are shared; do not modify them."""
 
     def __init__(self) -> None:
@@ -145,7 +143,7 @@ class Cache(Generic[T]):
                 self._indexes[name].pop(value, None)
 
 
-def diff_event(
+def diff_event[T](
     cached: CacheEntry[T] | None, *, key: NamespacedName, deleted: bool, observed: CacheEntry[T]
 ) -> tuple[CacheChange[T], ...]:
     """Return the cache changes for one watch event about `observed`, given the entry `cached` under that name.

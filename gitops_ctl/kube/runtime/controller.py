@@ -16,7 +16,7 @@ import sys
 from collections.abc import Awaitable, Callable, Hashable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final
 
 import structlog
 
@@ -27,8 +27,7 @@ from gitops_ctl.kube.errors import StatusRefused
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
 
-K = TypeVar("K", bound=Hashable)
-Reconcile = Callable[[K], Awaitable[float | None]]
+type Reconcile[K: Hashable] = Callable[[K], Awaitable[float | None]]
 ONE_PER_KEY: Final = sys.maxsize
 """Worker count that gives every key its own task. For controllers with few keys and long reconciles."""
 
@@ -54,7 +53,7 @@ class RetryIntervals:
     terminal_s: float | None = None
 
 
-class Controller(Generic[K]):
+class Controller[K: Hashable]:
     """A pool of workers that reconcile the keys of one queue."""
 
     def __init__(

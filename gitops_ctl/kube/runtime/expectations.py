@@ -9,11 +9,9 @@ lists.
 import re
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 from gitops_ctl.kube.runtime.cache import CacheEntry
-
-K = TypeVar("K", bound=Hashable)
 
 DEADLINE_S: Final = 30.0
 
@@ -40,7 +38,7 @@ class ExpectedWrite:
     at_s: float
 
 
-class Expectations(Generic[K]):
+class Expectations[K: Hashable]:
     """Tracks, for each work queue key, the writes that the informer cache does not show yet."""
 
     def __init__(self, *, deadline_s: float = DEADLINE_S) -> None:

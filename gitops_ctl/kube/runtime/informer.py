@@ -18,7 +18,7 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import aclosing, asynccontextmanager
 from dataclasses import dataclass
 from sys import intern
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final
 
 import structlog
 
@@ -33,8 +33,7 @@ from gitops_ctl.kube.resources import Resource
 from gitops_ctl.kube.runtime.cache import Cache, CacheChange, CacheEntry, diff_event, diff_relist, is_mass_removal
 from gitops_ctl.kube.watch_lines import ProtocolFailed
 
-T = TypeVar("T")
-Handler = Callable[[CacheChange[T]], None]
+type Handler[T] = Callable[[CacheChange[T]], None]
 
 _YIELD_EVERY: Final = 500
 _LOG_EVERY_S: Final = 60.0
@@ -90,7 +89,7 @@ class InformerHealth:
     failures: int = 0
 
 
-class Informer(Generic[T]):
+class Informer[T]:
     """Caches one Kubernetes kind by listing and watching it, and calls handlers on changes. `run` drives it.
 
     Attributes:

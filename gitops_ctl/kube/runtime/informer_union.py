@@ -2,16 +2,13 @@
 
 import asyncio
 from collections.abc import Callable, Sequence
-from typing import Generic, TypeVar
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.runtime.cache import Cache, CacheChange, diff_relist
 from gitops_ctl.kube.runtime.informer import Handler, Informer, InformerState
 
-T = TypeVar("T")
 
-
-class InformerUnion(Generic[T]):
+class InformerUnion[T]:
     """Merges the caches of informers, which the caller runs.
 
     Of two objects with the same name only the older is in `cache`, so a new object never displaces another.

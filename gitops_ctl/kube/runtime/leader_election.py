@@ -78,7 +78,7 @@ class ObservedLease:
     version: str
     first_seen_s: float
 
-    def is_same_as(self, other: "ObservedLease") -> bool:
+    def is_same_as(self, other: ObservedLease) -> bool:
         """Return True if both observations have the same holder, renewal time and resource version."""
         return (self.holder, self.renewed, self.version) == (other.holder, other.renewed, other.version)
 

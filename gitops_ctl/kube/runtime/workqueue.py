@@ -11,11 +11,9 @@
 import enum
 import heapq
 from collections.abc import Callable, Hashable
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 from gitops_ctl.core.backoff import compute_backoff_s
-
-K = TypeVar("K", bound=Hashable)
 
 RETRY_S: Final = 0.5
 RETRY_CAP_S: Final = 300.0
@@ -61,7 +59,7 @@ class TokenBucket:
         self._at_s = now_s
 
 
-class WorkQueue(Generic[K]):
+class WorkQueue[K: Hashable]:
     """A deduplicating, rate-limited priority queue with fairness between tenants."""
 
     def __init__(

@@ -3,19 +3,17 @@
 import asyncio
 import shlex
 from collections.abc import Awaitable, Callable, Iterable
-from typing import TypeVar
 
 from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.lab.demo.driver import DemoDriver
 from gitops_ctl.lab.demo.environment import DemoEnvironment, create_environment
 from gitops_ctl.server.state import SystemDirectory
 
-W = TypeVar("W", bound=DemoDriver)
 Step = tuple[str, Callable[[], Awaitable[None]]]
 """The title of a step, and the coroutine that performs and verifies it."""
 
 
-async def run_demo(
+async def run_demo[W: DemoDriver](
     command: str,
     set_up: Callable[[DemoEnvironment], Awaitable[W]],
     scenario: Callable[[W], Iterable[Step]],

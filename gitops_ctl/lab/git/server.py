@@ -167,7 +167,7 @@ class GitServer:
     @classmethod
     def start(
         cls, root: Path, *, certificate: tuple[Path, Path], login: GitLogin, port: int = 0, host: str = "127.0.0.1"
-    ) -> "GitServer":
+    ) -> GitServer:
         """Serve the repositories under `root`.
 
         Args:

@@ -88,7 +88,7 @@ def learn_hosts(switch: SimulatedSwitch, port: str, vlans: Iterable[int]) -> Non
     table += ({"vlan": vlan, "port": port, "type": "dynamic"} for vlan in vlans)
 
 
-def _ensure_cables(device: Device, *, has_cdp: bool) -> "_Cables":
+def _ensure_cables(device: Device, *, has_cdp: bool) -> _Cables:
     if not isinstance(device.network, _Cables):
         device.network = _Cables(device, has_cdp and isinstance(device, SimulatedSwitch))
     return device.network

@@ -83,7 +83,7 @@ class Reply:
         """Return the body decoded as JSON, or raise ControllerError if it is not valid JSON."""
         try:
             return cast("JsonValue", msgspec.json.decode(self.body))
-        except (ValueError, msgspec.DecodeError, RecursionError):
+        except ValueError, msgspec.DecodeError, RecursionError:
             raise ControllerError("ReplyInvalid", f"the reply to {self.request} is not valid JSON") from None
 
     def json_object(self) -> JsonObject:

@@ -88,7 +88,7 @@ class AdoptingAdapter(Adapter):
     """An adapter that can create CiscoDevices for its inventory."""
 
     @abstractmethod
-    async def adopt_devices(self, client: "KubeClient", controller: JsonObject, inventory: ControllerInventory) -> str:
+    async def adopt_devices(self, client: KubeClient, controller: JsonObject, inventory: ControllerInventory) -> str:
         """Create, update or prune the CiscoDevices, and return a summary with counts only.
 
         The engine calls it after each complete inventory, and only if `spec.deviceAdoption.enabled` is true.

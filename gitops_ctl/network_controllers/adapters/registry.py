@@ -21,7 +21,7 @@ class Registration:
     """An adapter's descriptor and factory. The factory opens no connection and starts no task."""
 
     descriptor: Descriptor
-    factory: "Callable[[], Adapter]"
+    factory: Callable[[], Adapter]
 
 
 class AdapterRegistry:

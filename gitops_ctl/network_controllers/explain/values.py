@@ -70,7 +70,7 @@ class ValueFormatter:
     public_variables: frozenset[str]
 
     @classmethod
-    def build(cls, revisions: Sequence[DeclaredConfig]) -> "ValueFormatter":
+    def build(cls, revisions: Sequence[DeclaredConfig]) -> ValueFormatter:
         """Return one formatter for all revisions of a config, so that none shows what another hides."""
         kinds = {name: kind for revision in revisions for name, kind in revision.kinds.items()}
         entries = [entry for revision in revisions for entry in revision.entries.values()]

@@ -1,7 +1,7 @@
 """Checks one NetworkController or NetworkControllerConfig document beyond its schema, as the worker would."""
 
 from collections.abc import Iterator, Mapping
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.base import Model, parse_or_none
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
@@ -20,7 +20,6 @@ from gitops_ctl.network_controllers.model import normalize_endpoint
 from gitops_ctl.network_controllers.validation.project import UNSUPPORTED_HINT
 from gitops_ctl.network_controllers.worker.gate import ConfigRefused, validate_config_spec
 
-_M = TypeVar("_M", bound=Model)
 _INLINE: Final = "/spec/source/inline"
 _FIELDS_BY_REASON: Final[Mapping[str, str]] = {
     ConfigReason.MODEL_VERSION_NOT_QUALIFIED: "modelSource/modelVersion",
@@ -30,7 +29,7 @@ _FIELDS_BY_REASON: Final[Mapping[str, str]] = {
 }
 
 
-def read_spec(model: type[_M], document: Document) -> _M | None:
+def read_spec[M: Model](model: type[M], document: Document) -> M | None:
     """Return the spec, or None if it is invalid, which the schema check reports."""
     return parse_or_none(model, get_object(document.tree, "spec"))
 

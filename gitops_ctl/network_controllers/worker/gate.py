@@ -122,7 +122,7 @@ def _read_projection(path: Path, alias: str) -> str:
             f"alias {alias} is not mounted yet; check that its Secret and key exist",
             ConfigCondition.INTENT_SECRETS_READY,
         ) from None
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         value = ""
     if not value:
         raise ConfigRefused(

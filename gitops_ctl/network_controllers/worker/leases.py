@@ -126,7 +126,7 @@ class SectionLeaser:
                 await self._client.create(LEASE.path(self._controller.namespace), self._build_lease(lease, spec))
             else:
                 await self._client.replace(self._build_path(lease), {**stored, "spec": spec})
-        except (Conflict, NotFound):
+        except Conflict, NotFound:
             return False
         self._renewed_s[lease] = started_s
         return True

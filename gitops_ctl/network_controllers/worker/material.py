@@ -45,7 +45,7 @@ def read_credentials(directory: Path, required: Iterable[str]) -> dict[str, str]
     for path in current.glob("*"):
         try:
             credentials[path.name] = read_secret_file(path)
-        except (OSError, UnicodeDecodeError):
+        except OSError, UnicodeDecodeError:
             continue  # other keys may hold anything; a required one is reported below
     if missing := [key for key in required if not credentials.get(key)]:
         raise ControllerError(
@@ -64,7 +64,7 @@ def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
     """
     try:
         context = build_trusting_context((ca / "ca.crt").read_bytes() if ca and verify else None)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise ControllerError(
             "CertificateRefused", "the key in spec.tls.caConfigMapRef is missing or holds no PEM certificate"
         ) from None

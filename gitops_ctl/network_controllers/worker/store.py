@@ -99,7 +99,7 @@ class ConfigStatusStore:
                     self._client, NETWORK_CONTROLLER_CONFIG, self.obj, status, manager=FIELD_MANAGER
                 )
                 return
-            except (Conflict, ReplyLost, NotFound):
+            except Conflict, ReplyLost, NotFound:
                 live = await self._client.find(path) or {}
             if _get_identity(live)[0] != self._identity[0] or get_str(live, "status", "journal") not in known:
                 raise Superseded

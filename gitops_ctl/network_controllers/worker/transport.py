@@ -118,12 +118,12 @@ class ControllerTransport:
             raise ControllerError(
                 "CertificateRefused", f"the controller's certificate is not trusted ({cause}); check spec.tls"
             ) from None
-        except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL):
+        except aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL:
             raise ControllerError("Unreachable", "cannot open a TLS connection to spec.endpoint") from None
         except TimeoutError:
             limit = format_duration(self.timeout_s)
             raise NoCompleteReply("Unreachable", f"{request} got no complete reply within {limit}") from None
-        except (aiohttp.ClientError, OSError, ConnectionBroken):
+        except aiohttp.ClientError, OSError, ConnectionBroken:
             raise NoCompleteReply("Unreachable", f"the connection broke during {request}") from None
 
     def _open(self) -> aiohttp.ClientSession:

@@ -57,7 +57,7 @@ def parse_token_end(token: str) -> datetime | None:
     try:
         _, claims, _ = token.split(".")
         return datetime.fromtimestamp(json.loads(base64.urlsafe_b64decode(f"{claims}=="))["exp"], UTC)
-    except (ValueError, LookupError, TypeError, OverflowError, OSError, RecursionError):
+    except ValueError, LookupError, TypeError, OverflowError, OSError, RecursionError:
         return None
 
 
@@ -65,5 +65,5 @@ def parse_certificate_ends(pem: bytes) -> list[datetime]:
     """Return when each certificate of a PEM text expires. Invalid text has none; whoever uses it reports that."""
     try:
         return [certificate.not_valid_after_utc for certificate in x509.load_pem_x509_certificates(pem)]
-    except (ValueError, x509.InvalidVersion):
+    except ValueError, x509.InvalidVersion:
         return []

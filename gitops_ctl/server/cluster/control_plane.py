@@ -243,7 +243,7 @@ class ControlPlane:
         async with self._connect(self.directory.admin_kubeconfig, "up") as client:
             await run_on_demand(client, self._scheduler, spec=spec, on_restart=on_restart)
 
-    def _connect(self, kubeconfig: Path, component: str) -> "KubeClient":
+    def _connect(self, kubeconfig: Path, component: str) -> KubeClient:
         return build_client(self.directory, kubeconfig, url=self.url, clock=self._clock, component=component)
 
     async def _read_version(self) -> str:
@@ -450,7 +450,7 @@ def issue_kubeconfig(
 
 def build_client(
     directory: SystemDirectory, kubeconfig: Path, *, url: str, clock: Clock, component: str = "up"
-) -> "KubeClient":
+) -> KubeClient:
     """Return a client for the API server at `url`, with the certificate of a kubeconfig from `issue_kubeconfig`."""
     from gitops_ctl.kube.client import KubeClient  # noqa: PLC0415 - keeps --help fast
     from gitops_ctl.kube.config import ClusterConfig  # noqa: PLC0415

@@ -53,7 +53,7 @@ def ensure_encryption_config(directory: SystemDirectory) -> None:
         write_private(directory.encryption_marker, b"", durable=True)
 
 
-async def encrypt_stored_secrets(directory: SystemDirectory, client: "KubeClient", store: EtcdStore) -> None:
+async def encrypt_stored_secrets(directory: SystemDirectory, client: KubeClient, store: EtcdStore) -> None:
     """Encrypt the Secrets that etcd holds in plain text, and mark the system as fully encrypted.
 
     Each Secret is rewritten, and the plain text is removed from etcd's history, free pages and write-ahead log. It can

@@ -48,7 +48,7 @@ def _is_engine_installed(name: str) -> bool:
         done = subprocess.run(
             [name, "-v"], stdin=subprocess.DEVNULL, capture_output=True, timeout=_ENGINE_TIMEOUT_S, check=True
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return False
     lines = done.stdout.decode("utf-8", "replace").splitlines()
     return len(lines) == 1 and lines[0].startswith(_ENGINES[name])

@@ -46,7 +46,7 @@ class StoreStatus:
         """True if over half of etcd's file, and over 64 MiB, is free pages, which only a defragmentation returns."""
         return self.size - self.in_use > max(self.in_use, _MIN_WASTE_BYTES)
 
-    def needs_shrinking(self, minute_ago: "StoreStatus | None") -> bool:
+    def needs_shrinking(self, minute_ago: StoreStatus | None) -> bool:
         """Return True if etcd is full, or is fragmented and had few writes since `minute_ago`.
 
         A defragmentation waits for a quiet minute: on a busy machine, it stops etcd for so long that the manager loses
@@ -59,7 +59,7 @@ class StoreStatus:
 class EtcdStore:
     """A maintenance client for a running etcd, over its JSON gateway. A failed call raises TransientError."""
 
-    def __init__(self, directory: SystemDirectory, session: "aiohttp.ClientSession") -> None:
+    def __init__(self, directory: SystemDirectory, session: aiohttp.ClientSession) -> None:
         self._directory = directory
         self._session = session
 

@@ -97,7 +97,7 @@ class GiteaProgram:
     is_downloaded: bool = False
 
 
-async def find_gitea(*, progress: ProgressDisplay, directory: "GiteaDirectory | None" = None) -> GiteaProgram:
+async def find_gitea(*, progress: ProgressDisplay, directory: GiteaDirectory | None = None) -> GiteaProgram:
     """Return Gitea from conda-forge, or else build it from Go modules.
 
     The built version is newer, so it is always used for a database in `directory` that it has written.
@@ -266,11 +266,11 @@ class GiteaServer:
         """Stop Gitea if it is running."""
         await self._processes.stop()
 
-    def client(self, user: str) -> "GiteaClient":
+    def client(self, user: str) -> GiteaClient:
         """Return an API client for an account, to be used with `async with`."""
         return self._client_as(user, self.directory.password(user))
 
-    def _client_as(self, user: str, password: str) -> "GiteaClient":
+    def _client_as(self, user: str, password: str) -> GiteaClient:
         # Imported lazily to keep `--help` fast.
         from gitops_ctl.server.forge.gitea_client import GiteaClient  # noqa: PLC0415
 

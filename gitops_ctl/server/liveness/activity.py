@@ -24,7 +24,7 @@ class ProcessActivity:
     is_stopped: bool = False
     is_active: bool = False
 
-    def is_working(self, earlier: "ProcessActivity", *, elapsed_s: float) -> bool:
+    def is_working(self, earlier: ProcessActivity, *, elapsed_s: float) -> bool:
         """Return True if the process has worked since `earlier`, or would work if the machine let it."""
         return self.is_active or self.cpu_s - earlier.cpu_s > elapsed_s * _WORKING_SHARE
 

@@ -29,7 +29,7 @@ class Silence:
 
     def extend(
         self, earlier: ProcessActivity, now: ProcessActivity, *, elapsed_s: float, is_database_down: bool
-    ) -> "Silence":
+    ) -> Silence:
         """Return the silence after one more period without an answer."""
         # A longer period means that the machine was suspended, or that the supervisor itself did not run.
         elapsed_s = min(elapsed_s, PERIOD_S)

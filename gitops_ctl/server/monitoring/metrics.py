@@ -91,5 +91,5 @@ async def fetch_metrics(session: aiohttp.ClientSession, status: ProcessStatus) -
     try:
         async with session.get(status["metrics"], allow_redirects=False, raise_for_status=True) as response:
             return await response.text()
-    except (aiohttp.ClientError, TimeoutError):  # gitops_ctl_process_up reports it
+    except aiohttp.ClientError, TimeoutError:  # gitops_ctl_process_up reports it
         return ""

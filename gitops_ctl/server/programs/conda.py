@@ -10,10 +10,10 @@ The pinned programs run without their conda dependencies.
 import os
 import platform
 import shutil
-import sys
 import tarfile
 import zipfile
 from collections.abc import Iterator
+from compression import zstd
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
@@ -30,11 +30,6 @@ from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.programs.archives import install_archive
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 MIRROR_VARIABLE: Final = "GITOPS_CTL_CONDA_MIRROR"
 _CHANNEL: Final = "conda-forge"

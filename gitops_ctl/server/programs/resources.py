@@ -27,7 +27,7 @@ def get_free_memory(*, meminfo: Path = Path("/proc/meminfo"), group: Path = Path
     try:
         limit = (group / "memory.max").read_text().strip()
         used = int((group / "memory.current").read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return available
     return available if limit == "max" else min(available, int(limit) - used)
 

@@ -68,7 +68,7 @@ def read_last_applied(obj: JsonObject) -> JsonObject | None:
     """Return the document in the annotation of a client-side apply, if there is one."""
     try:
         document = json.loads(get_str(obj, *LAST_APPLIED))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return (
         apply_transform(document, kind=GroupVersionKind.from_object(obj).group_kind)

@@ -65,7 +65,7 @@ async def _evaluate_action(
         resource = await target.mapper.get_resource(desired.gvk)
         path = resource.path(desired.id.namespace, desired.id.name)
         live = await target.client.find(path, account=target.account)
-    except (KindNotServed, NamespaceMissing):
+    except KindNotServed, NamespaceMissing:
         return action  # there is no live version, and the apply will report what is missing
     except GitopsError as error:
         held = HeldObject(

@@ -52,7 +52,7 @@ def needs_audit(sync: Sync) -> bool:
     return sync.spec.render is not None or sync.spec.decryption is not None
 
 
-def build_guard(sync: Sync, audit: "AuditedRender") -> RenderGuard:
+def build_guard(sync: Sync, audit: AuditedRender) -> RenderGuard:
     """Build the `RenderGuard` with which `hold_unauthorized` checks a Sync's objects against an audit."""
     holds_all = sync.spec.on_document_error == "HoldUnit"
     return RenderGuard(audit.find_denial, audit.plain_names, holds_all, audit.unauthorized, audit.undeletable)

@@ -112,7 +112,9 @@ def is_same(live: JsonValue, desired: JsonValue) -> bool:
     if isinstance(live, Mapping) and isinstance(desired, Mapping):
         return live.keys() == desired.keys() and all(is_same(live[key], desired[key]) for key in live)
     if _is_list(live) and _is_list(desired):
-        return len(_as_list(live)) == len(_as_list(desired)) and all(map(is_same, _as_list(live), _as_list(desired)))
+        return len(_as_list(live)) == len(_as_list(desired)) and all(
+            map(is_same, _as_list(live), _as_list(desired), strict=True)
+        )
     return live == desired and isinstance(live, bool) == isinstance(desired, bool)
 
 

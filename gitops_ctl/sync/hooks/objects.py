@@ -188,7 +188,7 @@ class HookObjects:
     def _holding(self, desired: DesiredManifest) -> Iterator[None]:
         try:
             yield
-        except (LeadershipLost, TransientError):
+        except LeadershipLost, TransientError:
             raise
         except GitopsError as error:
             raise self._hold(desired, error.code, error.message, reason=ErrorCode.APPLY_REFUSED.reason) from error

@@ -55,7 +55,7 @@ class InventoryRecord:
         return self.shards[0].hooks if self.shards else {}
 
     @classmethod
-    def from_shards(cls, shards: Iterable[InventoryShard]) -> "InventoryRecord":
+    def from_shards(cls, shards: Iterable[InventoryShard]) -> InventoryRecord:
         result = tuple(shards)
         return cls(result, {item: entry for shard in result for item, entry in shard.entries.items()})
 
@@ -292,7 +292,7 @@ class InventoryStore:
             await self._client.create(self._collection, body, manager=FIELD_MANAGER, dry_run=True)
         except NamespaceMissing:
             return True
-        except (AlreadyExists, BlockedError, Refused):
+        except AlreadyExists, BlockedError, Refused:
             return False
         return False
 
@@ -308,7 +308,7 @@ class InventoryStore:
         try:
             path = f"{self._collection}/{self._name(shard.number)}"
             return await self._client.replace(path, body, manager=FIELD_MANAGER)
-        except (KindNotServed, NamespaceMissing):
+        except KindNotServed, NamespaceMissing:
             raise
         except NotFound:
             # The shard was deleted externally. Recreate it from memory.

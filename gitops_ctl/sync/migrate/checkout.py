@@ -61,7 +61,7 @@ def match_glob(pattern: str, path: str) -> bool:
     """Match a path against a pattern in which `*` stays within one segment."""
     patterns = pattern.strip("/").split("/")
     names = path.split("/")
-    return len(patterns) == len(names) and all(map(fnmatchcase, names, patterns))
+    return len(patterns) == len(names) and all(map(fnmatchcase, names, patterns, strict=True))
 
 
 class RepositoryFiles(ABC):

@@ -114,7 +114,7 @@ class SyncDraft:
     line: int
     spec: dict[str, JsonValue]
     manifest: JsonObject = field(default_factory=dict)
-    parent: "SyncDraft | None" = None
+    parent: SyncDraft | None = None
     needs: list[ObjectId] = field(default_factory=list)
     awaits: set[ObjectId] | None = field(default_factory=set)
     objects: list[JsonObject] | None = None

@@ -6,7 +6,6 @@ Every deletion has the planned UID as a precondition and is made as the Sync's S
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from gitops_ctl.api.names import (
     ANNOTATION_INTRODUCED_BY,
@@ -25,8 +24,6 @@ from gitops_ctl.sync.live.cluster import LiveCluster
 from gitops_ctl.sync.live.digest import build_view
 from gitops_ctl.sync.model import InventoryEntry, LiveView, OwnerId
 from gitops_ctl.sync.prune.plan import get_propagation
-
-T = TypeVar("T")
 
 
 @dataclass(slots=True)
@@ -176,7 +173,7 @@ def _build_release_patch(uid: str) -> JsonObject:
     return {"metadata": {"uid": uid, "labels": {LABEL_OWNER: None}, "annotations": annotations}}
 
 
-async def _run_concurrently(items: Sequence[T], work: Callable[[T], Awaitable[None]]) -> None:
+async def _run_concurrently[T](items: Sequence[T], work: Callable[[T], Awaitable[None]]) -> None:
     pending = iter(items)
 
     async def take_items() -> None:

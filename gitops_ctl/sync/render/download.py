@@ -44,7 +44,7 @@ def resolve_allowed(host: str, port: int, *, rules: AddressRules) -> list[str]:
     """
     try:
         addresses = [str(item[4][0]) for item in socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)]
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         raise build_fetch_error(f"the name {host} cannot be resolved") from None
     if problem := rules.find_problem(addresses, scheme="https"):
         hint = "for a private server, add its network to the manager's --render-source-allow"

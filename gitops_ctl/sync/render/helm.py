@@ -192,5 +192,5 @@ def _read_archive(archive: Path) -> Iterator[tuple[str, bytes]]:
             for member in itertools.islice(tar, MAX_FILES):
                 if member.isfile():
                     yield member.name, data[member.offset_data : member.offset_data + member.size]
-    except (OSError, EOFError, tarfile.TarError, zlib.error):
+    except OSError, EOFError, tarfile.TarError, zlib.error:
         return

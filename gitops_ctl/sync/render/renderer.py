@@ -87,7 +87,7 @@ class _Job:
         mount = self.workspace.repository
         return RenderInputs(*map(frozenset, (mount.files, mount.directories, mount.scanned, mount.lists)))
 
-    def as_upgrade(self) -> "_Job":
+    def as_upgrade(self) -> _Job:
         """Return the same job, in which Helm renders an upgrade."""
         runs = [
             replace(run, flags=(*run.flags, "--is-upgrade")) if isinstance(run, HelmTemplateRun) else run

@@ -173,6 +173,6 @@ def _require_success(response: HttpResponse, url: str) -> bytes:
 def _parse_json(data: bytes) -> JsonObject:
     try:
         value = json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     return value if isinstance(value, dict) else {}

@@ -73,7 +73,7 @@ class InputHistoryCache:
 
     def open(
         self, store: ObjectStore, *, request: RangeRequest, commit: str, drafts: Mapping[str, Signer] | None = None
-    ) -> "InputHistoryReader":
+    ) -> InputHistoryReader:
         """Return a reader for the history up to an accepted commit. It is valid until the next call.
 
         `drafts` are unsigned commits to read as if these people had signed them.

@@ -28,7 +28,7 @@ class Authority:
     confirmed: frozenset[DocumentKey] = frozenset()
     writes: WriteIndex = field(default_factory=WriteIndex, compare=False, repr=False)
 
-    def list_changed_files(self, other: "Authority") -> Iterator[str]:
+    def list_changed_files(self, other: Authority) -> Iterator[str]:
         """Yield the files with a document that is held or confirmed differently in `other`."""
         held = (key for key in self.held.keys() | other.held.keys() if self.held.get(key) != other.held.get(key))
         return (key.file for key in (*held, *(self.confirmed ^ other.confirmed)))

@@ -7,9 +7,6 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _ANY_DEPTH = "**"
 _LITERAL = re.compile(r"[^*?]*")
@@ -67,7 +64,7 @@ def _segment_matches(pattern: str, segment: str) -> bool:
     return _match_wildcards(pattern, segment, wildcard="*", same=lambda expected, actual: expected in ("?", actual))
 
 
-def _match_wildcards(pattern: Sequence[T], text: Sequence[T], *, wildcard: T, same: Callable[[T, T], bool]) -> bool:
+def _match_wildcards[T](pattern: Sequence[T], text: Sequence[T], *, wildcard: T, same: Callable[[T, T], bool]) -> bool:
     """Match greedily, backtracking only to the most recent wildcard."""
     pattern_index = text_index = 0
     star = -1

@@ -314,7 +314,7 @@ class _PolicyParser:
                 continue
             try:
                 yield Revocation(fingerprint, time=from_rfc3339(entry.distrust_from))
-            except (ValueError, OverflowError):
+            except ValueError, OverflowError:
                 self._report(f"/revoked/{number}/from", f"{entry.distrust_from} is not a valid time")
 
     def _parse_globs(self, patterns: Iterable[str], pointer: str) -> tuple[Glob, ...]:

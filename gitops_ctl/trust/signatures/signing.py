@@ -161,7 +161,7 @@ def _load_ssh_key(data: bytes, *, password: bytes | None, subject: str) -> _Priv
             "its type or cipher cannot be read; store it as PKCS#8 (ssh-keygen -p -m PKCS8), or without a passphrase"
         )
         raise _invalid_key_error(f"the SSH private key is not accepted: {detail}", subject) from None
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         # The library's message could quote the key.
         detail = "it cannot be opened with the password" if password else "it cannot be read, or needs a password"
         raise _invalid_key_error(f"the SSH private key is not accepted: {detail}", subject) from None

@@ -158,7 +158,7 @@ def read_public(wire: WireReader, *, name: bytes) -> tuple[_Public, bytes]:
     """
     try:
         public = _read_material(wire, name=name)
-    except (SshFormatError, SshUnsupported):
+    except SshFormatError, SshUnsupported:
         raise
     except ValueError as error:
         raise SshFormatError("its key material is invalid") from error

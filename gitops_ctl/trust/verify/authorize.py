@@ -157,7 +157,7 @@ def is_allowed_in_forge_merge(policy: TrustPolicy, verb: str) -> bool:
     return policy.merges is not None and verb in policy.merges.allow_verbs
 
 
-def _exclude_authors(eligible: list[str], *, authors: Authors, denial: "_Denial") -> list[str]:
+def _exclude_authors(eligible: list[str], *, authors: Authors, denial: _Denial) -> list[str]:
     """Return the eligible people who did not write what the change approves.
 
     Raises:

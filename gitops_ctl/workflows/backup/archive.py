@@ -161,7 +161,7 @@ def decrypt_backup(data: bytes, key: Sequence[Any] | str, *, subject: str) -> Ba
             message = f"gitops-ctl {header.version} wrote format {header.format}, and this release reads {FORMAT}"
             raise _refuse(message, subject, hint="restore it with that release or a later one")
         backup = msgspec.json.decode(text, type=Backup)
-    except (OSError, EOFError, zlib.error, msgspec.MsgspecError):
+    except OSError, EOFError, zlib.error, msgspec.MsgspecError:
         raise _refuse("the file was decrypted, but is not a backup of gitops-ctl", subject) from None
     _check_objects(backup, subject)
     _check_history(backup, subject)

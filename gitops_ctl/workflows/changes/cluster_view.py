@@ -57,7 +57,7 @@ class ClusterView:
 
 
 async def fetch_cluster_view(
-    client: "KubeClient",
+    client: KubeClient,
     checkout: Checkout,
     wanted: Collection[tuple[NamespacedName, str]],
     secrets: Collection[NamespacedName],
@@ -90,7 +90,7 @@ async def fetch_cluster_view(
 
 
 async def add_networks(
-    client: "KubeClient", view: ClusterView, namespaces: Iterable[str], warn: Callable[[str], None]
+    client: KubeClient, view: ClusterView, namespaces: Iterable[str], warn: Callable[[str], None]
 ) -> None:
     """Add the samples and statuses of all devices in some namespaces. Samples that the waves have are not read again."""
     listed = view.fleet.devices if view.fleet else {}
@@ -108,7 +108,7 @@ async def add_networks(
             warn(f"Not known: which devices lack earlier commits ({error.message}).")
 
 
-async def fetch_samples(client: "KubeClient", namespace: str) -> dict[str, DeviceSample]:
+async def fetch_samples(client: KubeClient, namespace: str) -> dict[str, DeviceSample]:
     """Return the sample of each CiscoDevice in a namespace, by its name."""
 
     def keep(device: JsonObject) -> tuple[str, DeviceSample]:
@@ -117,7 +117,7 @@ async def fetch_samples(client: "KubeClient", namespace: str) -> dict[str, Devic
     return dict((await client.collect(DEVICE.path(namespace), keep=keep)).items)
 
 
-async def _read_syncs(client: "KubeClient", view: ClusterView, warn: Callable[[str], None]) -> None:
+async def _read_syncs(client: KubeClient, view: ClusterView, warn: Callable[[str], None]) -> None:
     owners = map(get_owning_sync, (*view.devices.values(), *view.configs.values()))
     for sync in sorted(set(filter(None, owners))):
         try:
@@ -126,7 +126,7 @@ async def _read_syncs(client: "KubeClient", view: ClusterView, warn: Callable[[s
             warn(f"Not known: whether writes are paused, or a maintenance window is closed ({error.message}).")
 
 
-async def _read_rendering(client: "KubeClient", view: ClusterView, warn: Callable[[str], None]) -> None:
+async def _read_rendering(client: KubeClient, view: ClusterView, warn: Callable[[str], None]) -> None:
     for source in map(NamespacedName.from_object, view.sources):
         try:
             syncs = (await client.list_all(SYNC.path(source.namespace))).items
@@ -138,7 +138,7 @@ async def _read_rendering(client: "KubeClient", view: ClusterView, warn: Callabl
 
 
 async def _read_devices(
-    client: "KubeClient", view: ClusterView, wanted: Sequence[tuple[NamespacedName, str]], warn: Callable[[str], None]
+    client: KubeClient, view: ClusterView, wanted: Sequence[tuple[NamespacedName, str]], warn: Callable[[str], None]
 ) -> ClusterView:
     """Return the view with the wanted configurations and their CiscoDevices.
 

@@ -72,7 +72,7 @@ class _Timeline:
     `tips` are the commits that the manager has fetched, oldest first.
     """
 
-    def __init__(self, store: ObjectStore, head: str, tips: Sequence["SeenTip"]) -> None:
+    def __init__(self, store: ObjectStore, head: str, tips: Sequence[SeenTip]) -> None:
         self._store = store
         self._head = head
         self._tips = tips
@@ -205,7 +205,7 @@ def list_missing_answers(store: ObjectStore, changed: ChangedSpecs, commit: str)
 def list_deleted_keys(
     open_store: Callable[[AcceptedRevision], AbstractContextManager[ObjectStore]],
     revision: AcceptedRevision,
-    enforcements: Iterable["Enforcement"],
+    enforcements: Iterable[Enforcement],
 ) -> dict[ObjectId, tuple[str, ...]]:
     """Return the keys of such values for each configuration whose enforcing has not reached its device yet."""
     request = revision.provenance.request

@@ -56,7 +56,7 @@ class CommitDraft:
     edited: frozenset[str]
     left_out: tuple[str, ...]
     rewritten: Mapping[str, bytes | None]
-    index: "DraftIndex"
+    index: DraftIndex
 
 
 @dataclass(frozen=True, slots=True)

@@ -49,7 +49,7 @@ class HostedPods:
         return f"the Pod {format_list([str(NamespacedName.from_object(pod)) for pod in self.pods])}"
 
 
-async def fetch_hosted_pods(client: "KubeClient", device: JsonObject) -> HostedPods:
+async def fetch_hosted_pods(client: KubeClient, device: JsonObject) -> HostedPods:
     """Read the Pods of a live CiscoDevice. A switch without app hosting costs no request."""
     if not hosts_apps(get_object(device, "spec")):
         return HostedPods(device)
@@ -107,7 +107,7 @@ def list_moved_hosts(store: ObjectStore, base: str, commit: str, namespace: str)
     ]
 
 
-async def describe_restarts(client: "KubeClient", switches: Sequence[NamespacedName]) -> list[str]:
+async def describe_restarts(client: KubeClient, switches: Sequence[NamespacedName]) -> list[str]:
     """Return lines that name each Pod whose application is not on the network that its switch now declares."""
     lines: list[str] = []
     for key in switches:

@@ -57,7 +57,7 @@ def _read_value(data: Any, pointer: str) -> str:
     try:
         for step in parse_pointer(pointer):
             data = data[int(step) if isinstance(data, list | tuple) else step]
-    except (LookupError, TypeError, ValueError):
+    except LookupError, TypeError, ValueError:
         return ""
     return str(data)
 

@@ -54,7 +54,7 @@ class SecretUse:
     keeps_old_community: bool = False
 
 
-async def fetch_secret_uses(client: "KubeClient", namespace: str, *, typed_key: str) -> list[SecretUse]:
+async def fetch_secret_uses(client: KubeClient, namespace: str, *, typed_key: str) -> list[SecretUse]:
     """Return each key that a device configuration in the namespace reads, once for each configuration.
 
     Only the uses of `typed_key` get their encryption types, which take long to find.
@@ -129,7 +129,7 @@ def convert_for_uses(text: str, uses: Sequence[SecretUse]) -> tuple[str, str]:
 
 
 async def list_kept_communities(
-    client: "KubeClient", secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
+    client: KubeClient, secret: NamespacedName, key: str, value: bytes, uses: Sequence[SecretUse]
 ) -> list[str]:
     """Return the devices on which the stored SNMP community would stay valid beside `value`, since Git does not own it."""
     unowned = sort_names(use.device for use in uses if use.keeps_old_community)
@@ -140,7 +140,7 @@ async def list_kept_communities(
     return [] if stored in ("", b64encode(value).decode()) else unowned
 
 
-async def store_value(client: "KubeClient", secret: NamespacedName, key: str, value: bytes) -> None:
+async def store_value(client: KubeClient, secret: NamespacedName, key: str, value: bytes) -> None:
     """Store a value under one key of a Secret, which is created if it is missing. The other keys stay.
 
     Raises:

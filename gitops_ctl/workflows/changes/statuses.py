@@ -67,7 +67,7 @@ def read_live_status(config: JsonObject) -> SwitchStatus:
 
 
 async def fetch_statuses(
-    client: "KubeClient", namespace: str, sources: Iterable[NamespacedName]
+    client: KubeClient, namespace: str, sources: Iterable[NamespacedName]
 ) -> dict[str, SwitchStatus]:
     """Return the status of each configuration that one of these GitSources has in a namespace, by its name."""
     followed = set(sources)
@@ -84,7 +84,7 @@ async def fetch_statuses(
 
 
 async def _list_switches(
-    client: "KubeClient", resource: Resource, namespace: str, is_own: Callable[[JsonObject], bool]
+    client: KubeClient, resource: Resource, namespace: str, is_own: Callable[[JsonObject], bool]
 ) -> list[_LiveSwitch]:
     """A configuration is large. The columns of `kubectl get` tell all about one that has its spec, as most do."""
     path = resource.path(namespace)
@@ -118,7 +118,7 @@ async def _list_switches(
     return switches
 
 
-async def _add_limits(client: "KubeClient", namespace: str, switches: list[_LiveSwitch]) -> dict[str, SwitchStatus]:
+async def _add_limits(client: KubeClient, namespace: str, switches: list[_LiveSwitch]) -> dict[str, SwitchStatus]:
     """Return the statuses with the pauses and windows of their Syncs."""
     syncs = await _fetch_syncs(client, {switch.sync.namespace for switch in switches if switch.sync})
     limits = SyncLimits(syncs, client.clock.wall())
@@ -135,7 +135,7 @@ async def _add_limits(client: "KubeClient", namespace: str, switches: list[_Live
     }
 
 
-async def _fetch_syncs(client: "KubeClient", namespaces: Iterable[str]) -> Mapping[NamespacedName, JsonObject]:
+async def _fetch_syncs(client: KubeClient, namespaces: Iterable[str]) -> Mapping[NamespacedName, JsonObject]:
     syncs: list[JsonObject] = []
     for namespace in sorted(namespaces):
         with suppress(Forbidden, NotFound):  # the preview warns of that for the devices that it shows

@@ -61,7 +61,7 @@ class WaitingPlan:
 
 
 async def fetch_live_fleet(
-    client: "KubeClient", checkout: Checkout, *, namespace: str, awaits_plans: bool = False
+    client: KubeClient, checkout: Checkout, *, namespace: str, awaits_plans: bool = False
 ) -> LiveFleet:
     """Read the configurations that come from a checkout's repository. Raises Refused if the controller does not follow it.
 

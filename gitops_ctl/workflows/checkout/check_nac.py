@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.codes import ErrorCode
@@ -29,7 +29,6 @@ from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.workflows.checkout.scope import CheckScope
 from gitops_ctl.workflows.projects.override_warnings import report_overrides
 
-_T = TypeVar("_T")
 _FAILED: Final = "failed"
 
 
@@ -67,7 +66,7 @@ class _RecordingFiles:
     def read_file(self, path: str) -> bytes:
         return self._record(self._files.read_file, path)
 
-    def _record(self, method: Callable[[str], _T], path: str) -> _T:
+    def _record[T](self, method: Callable[[str], T], path: str) -> T:
         self.reads[method.__name__, path] = _FAILED
         response = method(path)
         self.reads[method.__name__, path] = digest_file(

@@ -171,7 +171,7 @@ def _choose_from_variable(variable: str, recorded: CheckoutCluster) -> ClusterCh
     return ClusterChoice(warning=warning, is_foreign=True)
 
 
-def _find_context(offered: Mapping[str, "ClusterAddress"], name: str, wanted: "ClusterAddress") -> str | None:
+def _find_context(offered: Mapping[str, ClusterAddress], name: str, wanted: ClusterAddress) -> str | None:
     """Return the context of `offered` that reaches the recorded cluster: "" for the current one, or None."""
     if name in offered and offered[name].is_same_cluster(wanted):
         return name
@@ -179,7 +179,7 @@ def _find_context(offered: Mapping[str, "ClusterAddress"], name: str, wanted: "C
     return next((other for other, address in offered.items() if address.server == wanted.server), None)
 
 
-def _read_addresses(names: str) -> Mapping[str, "ClusterAddress"]:
+def _read_addresses(names: str) -> Mapping[str, ClusterAddress]:
     """Return the cluster of each context in a list of files such as KUBECONFIG; without one, in the default file."""
     from gitops_ctl.kube import kubeconfig  # noqa: PLC0415 - slow to import
 

@@ -58,7 +58,7 @@ class DiffOptions:
     directory: Path
     revision: str
     as_sync: bool
-    open_renderer: "Callable[[Path], CheckoutRenderer]"
+    open_renderer: Callable[[Path], CheckoutRenderer]
     options: SchedulingOptions = field(default_factory=SchedulingOptions)
 
 
@@ -111,7 +111,7 @@ async def compare_checkout(client: KubeClient, settings: DiffOptions) -> Checkou
     return replace(comparison, findings=await _find_live_diagnostics(client, settings, sync, documents))
 
 
-async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOptions) -> "CheckoutAudit | None":
+async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOptions) -> CheckoutAudit | None:
     """Return the audit of who changed the Syncs' inputs in the checkout, under the GitSource `name`'s trust root.
 
     Returns None if that source is unreadable or has no trust root, or if the checkout lacks the history since the root.
@@ -123,7 +123,7 @@ async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOp
         tip = settings.revision or "HEAD"
         now = client.clock.wall()
         return await asyncio.to_thread(open_source_audit, settings.directory, source, tip=tip, now=now)
-    except (Forbidden, NotFound, Refused):
+    except Forbidden, NotFound, Refused:
         return None
 
 
@@ -196,7 +196,7 @@ def _build_document_loader(directory: Path, *, revision: str, decrypts: bool = F
     return lambda requested, path: read_commit(requested.commit or chosen, path)
 
 
-def _build_render_loader(settings: DiffOptions, audit: "CheckoutAudit | None") -> RenderLoader:
+def _build_render_loader(settings: DiffOptions, audit: CheckoutAudit | None) -> RenderLoader:
     """Return a loader that renders or decrypts a Sync's documents from the work tree or the chosen revision.
 
     The loader validates them. With `audit`, it also marks what would be held because of who changed an input.

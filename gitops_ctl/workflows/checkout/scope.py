@@ -55,7 +55,7 @@ def list_unknown_paths(root: Path, missing: Sequence[Path]) -> list[Path]:
     return unknown
 
 
-def _walk_trees(repository: "pygit2.Repository") -> Iterable["pygit2.Tree"]:
+def _walk_trees(repository: pygit2.Repository) -> Iterable[pygit2.Tree]:
     """Return the tree of every commit that is reachable from HEAD or a branch."""
     if repository.head_is_unborn:
         return ()
@@ -66,7 +66,7 @@ def _walk_trees(repository: "pygit2.Repository") -> Iterable["pygit2.Tree"]:
     return (commit.tree for commit in walker)
 
 
-def list_changed_files(repository: "pygit2.Repository", root: Path) -> set[str]:
+def list_changed_files(repository: pygit2.Repository, root: Path) -> set[str]:
     """Return the files below `root` that `git status` shows, relative to `root`."""
     import pygit2  # noqa: PLC0415 - libgit2 is slow to import
 

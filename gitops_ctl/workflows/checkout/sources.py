@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 _COMMIT_FIELDS = (("spec", "trust", "root", "commit"), ("status", "accepted", "revision"))
 
 
-async def list_checkout_sources(client: "KubeClient", checkout: Checkout, *, namespace: str) -> list[JsonObject]:
+async def list_checkout_sources(client: KubeClient, checkout: Checkout, *, namespace: str) -> list[JsonObject]:
     """Return the GitSources whose trust root or accepted commit is in the checkout.
 
     URLs are not compared, because one repository has many.

@@ -123,7 +123,7 @@ def assess_devices(
 
 
 async def fetch_rendered_devices(
-    client: "KubeClient", syncs: Iterable[Sync], rendering: Collection[NamespacedName]
+    client: KubeClient, syncs: Iterable[Sync], rendering: Collection[NamespacedName]
 ) -> list[ObjectId]:
     """Return the CiscoDevices that the `rendering` ones of these Syncs have applied in their target namespaces."""
 
@@ -139,7 +139,7 @@ async def fetch_rendered_devices(
     return found
 
 
-async def fetch_device_progress(client: "KubeClient", wanted: Collection[ObjectId]) -> dict[ObjectId, Progress]:
+async def fetch_device_progress(client: KubeClient, wanted: Collection[ObjectId]) -> dict[ObjectId, Progress]:
     """Return how far each of these CiscoDevices got. One that does not exist is left out."""
 
     def keep(device: JsonObject) -> tuple[ObjectId, Progress] | None:

@@ -108,7 +108,7 @@ class CommitFollower:
 
     def __init__(
         self,
-        client: "KubeClient",
+        client: KubeClient,
         request: FollowRequest,
         report: Callable[[FollowStep], None],
         report_progress: Callable[[str], None],

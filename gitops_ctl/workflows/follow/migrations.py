@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 async def select_migrations(
-    client: "KubeClient", request: FollowRequest, *, any_commit: bool, warn: Callable[[str], None]
+    client: KubeClient, request: FollowRequest, *, any_commit: bool, warn: Callable[[str], None]
 ) -> list[NamespacedName]:
     """Return the clusters whose migration the commit starts or controls. Name the other unfinished migrations.
 
@@ -84,7 +84,7 @@ def require_committed_steering(directory: Path) -> None:
 class MigrationFollower:
     """Follows migrations for at most `timeout_s`, or without a limit if that is None."""
 
-    def __init__(self, client: "KubeClient", report: Callable[[str], None], *, timeout_s: float | None) -> None:
+    def __init__(self, client: KubeClient, report: Callable[[str], None], *, timeout_s: float | None) -> None:
         self._client = client
         self._report = report
         self._timeout_s = timeout_s

@@ -2,18 +2,16 @@
 
 import math
 from collections.abc import Awaitable, Callable
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import TransientError
-
-T = TypeVar("T")
 
 OUTAGE_S: Final = 120.0
 """How long the server may be away, as for a restart. The devices go on without us, so a failed read is no result."""
 
 
-async def poll_until(
+async def poll_until[T](
     clock: Clock,
     read: Callable[[], Awaitable[T]],
     is_done: Callable[[T], bool],

@@ -72,7 +72,7 @@ def combine_results(result: FollowResult, summaries: Iterable[JsonObject], *othe
     return min([result, *results, *others], key=_WORST_FIRST.index)
 
 
-async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject:
+async def fetch_summary(client: KubeClient, rollout: JsonObject) -> JsonObject:
     """Return a rollout's entry of `status`, with its standing and the next step."""
     upgrades = await list_upgrades(client, rollout)
     summary = rollout_summary(rollout, {get_str(item, "metadata", "name"): item for item in upgrades})
@@ -82,14 +82,14 @@ async def fetch_summary(client: "KubeClient", rollout: JsonObject) -> JsonObject
     return {**summary, "standing": decide_standing(summary).value, "nextStep": describe_next_step(summary)}
 
 
-async def list_upgrades(client: "KubeClient", rollout: JsonObject) -> list[JsonObject]:
+async def list_upgrades(client: KubeClient, rollout: JsonObject) -> list[JsonObject]:
     """Return the upgrades of a rollout's devices."""
     path = UPGRADE.path(get_str(rollout, "metadata", "namespace"))
     page = await client.list_all(path, label_selector=f"{ROLLOUT_UID_KEY}={get_str(rollout, 'metadata', 'uid')}")
     return list(page.items)
 
 
-async def list_rollouts(client: "KubeClient", namespace: str) -> list[JsonObject]:
+async def list_rollouts(client: KubeClient, namespace: str) -> list[JsonObject]:
     """Return the rollouts, oldest first. Raises Forbidden if the user may not list them."""
     found = await list_installed_objects(client, ROLLOUT.path(namespace))
     return sorted(found, key=lambda obj: get_str(obj, "metadata", "creationTimestamp"))
@@ -106,7 +106,7 @@ class _RolloutReading(NamedTuple):
 class RolloutFollower:
     """Follows rollouts for at most `timeout_s`, or without a limit if that is None."""
 
-    def __init__(self, client: "KubeClient", report: Callable[[str], None], *, timeout_s: float | None) -> None:
+    def __init__(self, client: KubeClient, report: Callable[[str], None], *, timeout_s: float | None) -> None:
         self._client = client
         self._report = report
         self._timeout_s = timeout_s

@@ -93,7 +93,7 @@ async def find_followed(client: KubeClient, repository: UserRepository, *, names
             try:
                 source = await fetch_followed_source(client, checkout, namespace=place)
                 break
-            except (NotFound, KindNotServed):
+            except NotFound, KindNotServed:
                 continue
         if source is None:
             return None

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject
@@ -18,12 +18,10 @@ from gitops_ctl.devices.onboarding.host_keys import scan_host_key
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 from gitops_ctl.workflows.logins.stored import StoredLogin
 
-T = TypeVar("T")
-
 _PARALLEL: Final = 16
 
 
-async def try_logins(
+async def try_logins[T](
     endpoints: Sequence[SshEndpoint], action: Callable[[NetconfSession], Awaitable[T]]
 ) -> dict[str, T | GitopsError]:
     """Log in to each device and run `action`. Return its result or the error, by name, for each device that was tried.

@@ -68,7 +68,7 @@ class RotationConfigSummary:
     status: IOSXEConfigStatus
 
     @classmethod
-    def from_object(cls, obj: JsonObject) -> "RotationConfigSummary":
+    def from_object(cls, obj: JsonObject) -> RotationConfigSummary:
         config = view_as(IOSXEConfig, obj)
         spec = config.spec
         refs = config.spec.secret_refs

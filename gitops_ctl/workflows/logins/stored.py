@@ -77,16 +77,16 @@ class LoginStore:
     secrets: dict[str, ObservedSecret] = field(repr=False)
     logins: dict[str, StoredLogin]
 
-    async def stage(self, client: "KubeClient", secret: str, *, username: str, password: str) -> None:
+    async def stage(self, client: KubeClient, secret: str, *, username: str, password: str) -> None:
         """Store the next login in a Secret beside the present one. An empty `username` keeps the name."""
         await self._patch(client, secret, {NEXT_USERNAME_KEY: username, NEXT_PASSWORD_KEY: password})
 
-    async def replace(self, client: "KubeClient", secret: str, *, username: str, password: str) -> None:
+    async def replace(self, client: KubeClient, secret: str, *, username: str, password: str) -> None:
         """Replace the login in a Secret, and remove the staged next one. An empty `username` keeps the name."""
         values = {"password": password, NEXT_USERNAME_KEY: "", NEXT_PASSWORD_KEY: ""}
         await self._patch(client, secret, values | ({"username": username} if username else {}))
 
-    async def _patch(self, client: "KubeClient", name: str, values: Mapping[str, str]) -> None:
+    async def _patch(self, client: KubeClient, name: str, values: Mapping[str, str]) -> None:
         """Set keys of the Secret `name` in one request, unless it has those values. An empty value removes its key."""
         secret = self.secrets[name]
         if any(secret.data.get(key, b"") != value.encode() for key, value in values.items()):
@@ -96,7 +96,7 @@ class LoginStore:
             self.secrets[name] = decode_observed_secret(changed)
 
 
-async def fetch_logins(client: "KubeClient", namespace: str) -> LoginStore:
+async def fetch_logins(client: KubeClient, namespace: str) -> LoginStore:
     """Read the stored login of every device in a namespace. It takes one list of the Secrets and one of the devices."""
     listed = await client.collect(SECRET.path(namespace), keep=decode_observed_secret)
     secrets = {secret.name: secret for secret in listed.items}

@@ -29,7 +29,7 @@ class ProjectPlace(NamedTuple):
     root: str
     product: str
 
-    def is_same(self, other: "ProjectPlace") -> bool:
+    def is_same(self, other: ProjectPlace) -> bool:
         return self.product == other.product and is_same_source(self.root, other.root)
 
 

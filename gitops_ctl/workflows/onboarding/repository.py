@@ -138,7 +138,7 @@ class DraftRepository(UserRepository):
         if added := [pattern for pattern in dict.fromkeys(patterns) if pattern not in before]:
             self.write(IGNORE_FILE, "".join(f"{line}\n" for line in (*before, *added)))
 
-    def adopt(self, names: Iterable[str]) -> "DraftRepository":
+    def adopt(self, names: Iterable[str]) -> DraftRepository:
         """Copy these files into the draft as they are in the working tree, with the trust policy and the ignore file."""
         copied = frozenset(_copy_edited(self.checkout, self.draft, (POLICY_PATH, IGNORE_FILE, *names)))
         return replace(self, adopted=self.adopted | copied)

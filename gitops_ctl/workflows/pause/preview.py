@@ -52,7 +52,7 @@ class ResumePreview:
 
 
 async def preview_resume(
-    client: "KubeClient",
+    client: KubeClient,
     namespace: str,
     scope: PauseScope,
     before: Mapping[NamespacedName, SyncHolds],
@@ -79,7 +79,7 @@ async def preview_resume(
 
 
 async def _build_preview(
-    client: "KubeClient", namespace: str, syncs: Iterable[NamespacedName], is_released: IsReleased
+    client: KubeClient, namespace: str, syncs: Iterable[NamespacedName], is_released: IsReleased
 ) -> ResumePreview:
     """Have the newest commit applied and the released devices compared, and describe what would be written."""
     preview = ResumePreview([line for sync in syncs if (line := await _apply_newest_commit(client, sync))])
@@ -109,7 +109,7 @@ async def _build_preview(
     return preview
 
 
-async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str:
+async def _apply_newest_commit(client: KubeClient, key: NamespacedName) -> str:
     """Ask a Sync's source to fetch and the Sync to apply, and wait. Return a warning if it may lack a commit, else "".
 
     The missing commit may keep a manual change that the preview shows as reverted.
@@ -138,7 +138,7 @@ def _is_answered(config: JsonObject, token: str) -> bool:
 
 
 async def _wait_for_answers(
-    client: "KubeClient", paths: Sequence[str], token: str, *, patience_s: float
+    client: KubeClient, paths: Sequence[str], token: str, *, patience_s: float
 ) -> list[JsonObject]:
     clock = client.clock
     configs = []
@@ -186,7 +186,7 @@ def _differs_only_in_secrets(live: LiveConfig) -> bool:
 
 
 async def _list_or_note(
-    client: "KubeClient", preview: ResumePreview, resource: Resource, namespace: str
+    client: KubeClient, preview: ResumePreview, resource: Resource, namespace: str
 ) -> Sequence[JsonObject]:
     try:
         return await list_installed_objects(client, resource.path(namespace))
@@ -195,7 +195,7 @@ async def _list_or_note(
         return ()
 
 
-async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
+async def _add_others(client: KubeClient, preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
     """Add a preview line for each enforced controller config and running rollout that the resume releases.
 
     Their own commands show the details.

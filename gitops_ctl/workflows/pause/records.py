@@ -34,9 +34,7 @@ def end_pauses(pauses: Iterable[Pause], *, namespace: str, names: Collection[str
             yield msgspec.structs.replace(pause, names=remaining)
 
 
-async def edit_pauses(
-    client: "KubeClient", sync: NamespacedName, edit: Callable[[list[Pause]], Iterable[Pause]]
-) -> bool:
+async def edit_pauses(client: KubeClient, sync: NamespacedName, edit: Callable[[list[Pause]], Iterable[Pause]]) -> bool:
     """Replace the active pauses of a Sync with what `edit` makes of them. Return False if the Sync does not exist.
 
     Raises:

@@ -73,7 +73,7 @@ class PauseScope:
 
 
 async def list_owners(
-    client: "KubeClient", resource: resources.Resource, namespace: str, hidden: list[str] | None = None
+    client: KubeClient, resource: resources.Resource, namespace: str, hidden: list[str] | None = None
 ) -> dict[NamespacedName, NamespacedName | None]:
     """Map each object of a kind to the Sync that owns it, or to None.
 
@@ -95,7 +95,7 @@ async def list_owners(
     return dict(listed.items)
 
 
-async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
+async def read_scope(client: KubeClient, namespace: str) -> PauseScope:
     """List what can be paused in a namespace, with the owning Syncs. It reads only metadata, to stay quick."""
     hidden: list[str] = []
     kinds = (*_TARGETS, *_WRITERS)
@@ -111,7 +111,7 @@ async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
     )
 
 
-async def _may_write(client: "KubeClient", key: NamespacedName) -> bool:
+async def _may_write(client: KubeClient, key: NamespacedName) -> bool:
     """Return False if a network controller's config only compares, or its controller has `spec.paused`."""
     try:
         config = await client.find(resources.NETWORK_CONTROLLER_CONFIG.path(*key)) or EMPTY

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 async def fetch_origins(
-    client: "KubeClient", namespace: str, device: str = ""
+    client: KubeClient, namespace: str, device: str = ""
 ) -> tuple[dict[str, SecretOrigins], list[str]]:
     """Read from the cluster which configuration values come from Secrets, for one device or, without one, for all.
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.git_cli import list_git_ignored
-from gitops_ctl.documents.files.selection import EntryT, select_files
+from gitops_ctl.documents.files.selection import SelectableFile, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.nac.conflicts import take_side
@@ -83,12 +83,12 @@ def apply_edits(tree: RepositoryTree, edits: Mapping[str, bytes | None]) -> Repo
     return RepositoryTree(files, tuple(path for path in (*tree.manifests, *added) if edits.get(path, b"") is not None))
 
 
-def open_commit_tree(store: "ObjectStore", commit: str) -> RepositoryTree:
+def open_commit_tree(store: ObjectStore, commit: str) -> RepositoryTree:
     """Open the files of a commit."""
     return open_tree(store, store.links(commit).tree)
 
 
-def open_tree(store: "ObjectStore", tree: str, *, submodule_files: Collection[str] = ()) -> RepositoryTree:
+def open_tree(store: ObjectStore, tree: str, *, submodule_files: Collection[str] = ()) -> RepositoryTree:
     """Open the files of a Git tree. As on disk, a symlink to a file of the repository is followed.
 
     `submodule_files` are listed too, but reading one is an error. Data that needs one then does not resolve without it.
@@ -116,7 +116,9 @@ def open_tree(store: "ObjectStore", tree: str, *, submodule_files: Collection[st
     return RepositoryTree(RecordingFiles(ListedFiles((*blobs, *submodule_files), read)), manifests)
 
 
-def _list_manifests(entries: Iterable[EntryT], read: Callable[[EntryT], bytes]) -> tuple[str, ...]:
+def _list_manifests[EntryT: SelectableFile](
+    entries: Iterable[EntryT], read: Callable[[EntryT], bytes]
+) -> tuple[str, ...]:
     selected = select_files(entries, path="", read=read)
     return tuple(entry.path for entry in (*selected.files, *selected.unrendered))
 

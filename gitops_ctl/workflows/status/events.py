@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 _SCHEDULING = frozenset({"ClusterQueue", "CustomResourceDefinition", "Node", "ResourceFlavor", "Topology"})
 
 
-async def list_newest_events(client: "KubeClient", *, namespace: str, limit: int) -> list[JsonObject]:
+async def list_newest_events(client: KubeClient, *, namespace: str, limit: int) -> list[JsonObject]:
     """Return summaries of the newest Events that concern gitops-ctl, newest last."""
     scope = f"/namespaces/{namespace}" if namespace else ""
     page = await client.list_all(f"/apis/events.k8s.io/v1{scope}/events")

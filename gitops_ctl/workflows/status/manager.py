@@ -18,7 +18,7 @@ _CLOCK_SKEW_S: Final = 5.0
 _REMEDY: Final = "start a local system with `gitops-ctl up`, or find the cause with `gitops-ctl doctor`"
 
 
-async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObject]) -> str:
+async def fetch_manager_hint(client: KubeClient, summaries: Sequence[JsonObject]) -> str:
     """Return a warning if the manager's Lease shows that no manager is running, or an empty string.
 
     If the Lease is missing or unreadable, a note is returned when one of `summaries` has no status.
@@ -30,7 +30,7 @@ async def fetch_manager_hint(client: "KubeClient", summaries: Sequence[JsonObjec
     return build_manager_hint(lease, summaries, now=client.clock.wall())
 
 
-async def _find_lease_elsewhere(client: "KubeClient") -> JsonObject | None:
+async def _find_lease_elsewhere(client: KubeClient) -> JsonObject | None:
     """Helm can install the manager into any namespace. An earlier installation may have left an older Lease."""
     found = await client.collect(
         _ALL_LEASES_PATH, keep=lambda obj: obj, field_selector=f"metadata.name={MANAGER_LEASE}"

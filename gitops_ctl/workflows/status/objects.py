@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 _REQUIRED: Final = (GIT_SOURCE, SYNC)
 
 
-async def list_installed_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
+async def list_installed_objects(client: KubeClient, path: str) -> tuple[JsonObject, ...]:
     """List the objects at `path`; none if the kind is not installed. Raises Forbidden if the user may not list it."""
     try:
         return tuple((await client.list_all(path)).items)
@@ -29,7 +29,7 @@ async def list_installed_objects(client: "KubeClient", path: str) -> tuple[JsonO
         return ()
 
 
-async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
+async def list_visible_objects(client: KubeClient, path: str) -> tuple[JsonObject, ...]:
     """List objects that only add a detail, such as a link; none if the user may not. No result may rest on them."""
     try:
         return await list_installed_objects(client, path)
@@ -37,7 +37,7 @@ async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObj
         return ()
 
 
-async def are_foreign(client: "KubeClient", resource: Resource, objects: Sequence[JsonObject]) -> bool:
+async def are_foreign(client: KubeClient, resource: Resource, objects: Sequence[JsonObject]) -> bool:
     """Return True if the objects of a kind are another program's, because the cluster has that program's CRD."""
     if any(get_str(obj, "metadata", "labels", LABEL_OWNER) for obj in objects):
         return False  # what a Sync has applied is shown in any case
@@ -45,7 +45,7 @@ async def are_foreign(client: "KubeClient", resource: Resource, objects: Sequenc
 
 
 async def fetch_live_objects(
-    client: "KubeClient", *namespaces: str, kinds: Sequence[RegisteredKind] | None = None
+    client: KubeClient, *namespaces: str, kinds: Sequence[RegisteredKind] | None = None
 ) -> LiveObjects:
     """List the objects of `kinds`, and what their descriptions read. "" stands for all namespaces.
 

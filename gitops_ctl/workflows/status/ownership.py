@@ -32,7 +32,7 @@ async def find_owning_sync(client: KubeClient, live: JsonObject, *, object_id: O
         return await client.find(SYNC.path(owner.namespace, owner.sync)) or EMPTY
     try:
         syncs = (await client.list_all(SYNC.path(namespace))).items
-    except (BlockedError, NotFound):
+    except BlockedError, NotFound:
         return EMPTY  # a user who may read the object is not always allowed to list Syncs
     for sync in syncs:
         status = view_as(Sync, sync).status

@@ -21,7 +21,7 @@ class DataPart:
     configuration: JsonObject
 
     @classmethod
-    def build(cls, configuration: JsonObject) -> "DataPart":
+    def build(cls, configuration: JsonObject) -> DataPart:
         return cls(build_data_tree(TABLES, configuration), configuration)
 
     @property
@@ -55,7 +55,7 @@ def _carry_members(edited: dict[str, Any], own: DataPart | None, before: _Parts,
     for step, node in nodes.items():
         old = [_descend(part, step) for part in before]
         new = [_descend(part, step) for part in after]
-        if node.is_name or all(map(_is_same, old, new)):
+        if node.is_name or all(map(_is_same, old, new, strict=False)):
             continue
 
         member = _descend(own, step)

@@ -71,7 +71,7 @@ class BackupSwitch:
         origins = msgspec.json.decode(self.summary.origins, type=list[KeyOrigin])
         return [KeyOrigin(key, line + skipped) for key, line in origins]
 
-    def replace_configuration(self, configuration: JsonObject) -> "BackupSwitch":
+    def replace_configuration(self, configuration: JsonObject) -> BackupSwitch:
         """Return the same switch with other data."""
         encoded = msgspec.Raw(msgspec.json.encode(configuration))
         switch = add_facts(read_switch(configuration), self.summary.facts)

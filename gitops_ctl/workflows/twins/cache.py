@@ -4,11 +4,10 @@ import hashlib
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, get_cache_directory
 
-_Value = TypeVar("_Value")
 _MAX_AGE_NS: Final = 30 * 24 * 3600 * 10**9
 _get_program_key: Final = cache(compute_program_key)
 
@@ -25,7 +24,7 @@ class CacheEntry:
         self._directory = get_cache_directory() / "check" / "backups"
         self._file = CheckCache(Path(digest), directory=self._directory)
 
-    def load(self, kind: type[_Value]) -> _Value | None:
+    def load[Value](self, kind: type[Value]) -> Value | None:
         return self._file.load_as(kind)
 
     def save(self, value: object) -> None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Final, TypeVar
+from typing import Final
 
 from lxml import etree
 
@@ -21,7 +21,6 @@ from gitops_ctl.devices.drivers.iosxe.config.text.hidden import read_hidden_port
 from gitops_ctl.workflows.twins.assembly import read_text
 from gitops_ctl.workflows.twins.cabling.records import TwinPorts
 
-_Result = TypeVar("_Result")
 _FILES_PER_PROCESS: Final = 12
 """Each process reads for itself the blocks that the first file lacks."""
 _NEWEST_RELEASE: Final = "17.18"
@@ -52,9 +51,9 @@ def plan_twins(backups: Sequence[Backup], progress: ProgressDisplay) -> list[Swi
 
 
 @pause_gc()
-def map_backups(
-    read: Callable[[Backup], _Result], backups: Sequence[Backup], progress: ProgressDisplay
-) -> list[_Result]:
+def map_backups[Result](
+    read: Callable[[Backup], Result], backups: Sequence[Backup], progress: ProgressDisplay
+) -> list[Result]:
     """Read each backup, on several cores if there are many, and report the progress."""
 
     def report(done: int) -> None:

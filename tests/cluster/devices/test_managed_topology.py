@@ -106,7 +106,7 @@ class OneDeviceFleet:
             await self.admin.delete(f"{root}/namespaces/kube-node-lease/{plural}/heartbeats-{self.name}")
 
     @contextlib.asynccontextmanager
-    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator["OneDeviceFleet"]:
+    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator[OneDeviceFleet]:
         config = await load_cluster(control_plane.kubeconfig, allow_exec=False)
         limited = await load_cluster(control_plane.kubeconfig_for(self.name), allow_exec=False)
         async with contextlib.AsyncExitStack() as stack:

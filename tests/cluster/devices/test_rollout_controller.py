@@ -146,7 +146,7 @@ class Site:
         await self.admin.create(self.devices, {**device(name), "metadata": metadata, "status": {}})
 
     @contextlib.asynccontextmanager
-    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator["Site"]:
+    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator[Site]:
         config = await load_cluster(control_plane.kubeconfig, allow_exec=False)
         self.audit = AuditLog(control_plane.audit)
         limited = await load_cluster(control_plane.kubeconfig_for(self.name), allow_exec=False)

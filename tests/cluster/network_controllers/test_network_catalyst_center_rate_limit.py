@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Awaitable
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -17,7 +17,6 @@ from tests.support.network_controllers.engine import EngineHarness, StartEngine,
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(300)]
 
-T = TypeVar("T")
 LIMIT, WINDOW_S = 100, 60
 
 
@@ -28,7 +27,7 @@ class IdleClock(SteppedClock):
         super().__init__()
         self.under_way = 0
 
-    async def run(self, work: Awaitable[T]) -> T:
+    async def run[T](self, work: Awaitable[T]) -> T:
         task = asyncio.ensure_future(work)
         while not task.done():
             await self.settle()

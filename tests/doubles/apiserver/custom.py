@@ -121,7 +121,7 @@ class _Walker:
         before = None if old is _MISSING else bound(schema, old)
         yield from self._walk(schema, _Pair(new, old, bound(schema, new), before), path)
 
-    def _walk(self, schema: Schema, pair: "_Pair", path: str) -> Iterator[Cause]:
+    def _walk(self, schema: Schema, pair: _Pair, path: str) -> Iterator[Cause]:
         new, old = pair.new, pair.old
         for rule in schema.get("x-kubernetes-validations", ()):
             if not (old is not _MISSING and not is_transition(rule["rule"]) and same(new, old)):
@@ -140,7 +140,7 @@ class _Walker:
                 place = _partner(schema, item, old)
                 yield from self._walk(schema["items"], pair.item(number, place), f"{path}[{number}]")
 
-    def _rule(self, rule: Mapping[str, Any], pair: "_Pair", path: str) -> Iterator[Cause]:
+    def _rule(self, rule: Mapping[str, Any], pair: _Pair, path: str) -> Iterator[Cause]:
         text = rule["rule"]
         if rule.get("optionalOldSelf"):
             raise not_implemented("optionalOldSelf")
@@ -167,11 +167,11 @@ class _Pair(NamedTuple):
     value: Any
     before: Any
 
-    def member(self, name: str, seen: str) -> "_Pair":
+    def member(self, name: str, seen: str) -> _Pair:
         old = _member(self.old, name)
         return _Pair(self.new[name], old, self.value[seen], None if old is _MISSING else self.before[seen])
 
-    def item(self, number: int, place: int) -> "_Pair":
+    def item(self, number: int, place: int) -> _Pair:
         old, before = (_MISSING, None) if place < 0 else (self.old[place], self.before[place])
         return _Pair(self.new[number], old, self.value[number], before)
 

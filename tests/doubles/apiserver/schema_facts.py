@@ -1,16 +1,15 @@
 """Cache properties of schemas and other immutable values that take a full walk to compute."""
 
 from collections.abc import Callable, Mapping
-from typing import Any, Generic, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 Schema: TypeAlias = Mapping[str, Any]
-T = TypeVar("T")
 MOST = 20_000
 ANY: Schema = {}
 """The schema that says nothing: one for all, so that it is known too."""
 
 
-class Fact(Generic[T]):
+class Fact[T]:
     """Caches the result of `find` by object identity. It keeps the object alive, so that its id is not reused."""
 
     def __init__(self, find: Callable[[Schema], T], *, most: int = MOST) -> None:

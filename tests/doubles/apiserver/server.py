@@ -37,7 +37,7 @@ class FakeApiServer:
         self._port = 0
         self._streams = Streams(self.api, bookmark_s=bookmark_s)
 
-    async def __aenter__(self) -> "FakeApiServer":
+    async def __aenter__(self) -> FakeApiServer:
         self._streams.attach()
         await self._listen()
         return self

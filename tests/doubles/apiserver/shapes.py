@@ -83,10 +83,10 @@ class Shape:
         return self.kind == "untyped" and not self.preserves
 
     @cached_property
-    def item(self) -> "Shape":
+    def item(self) -> Shape:
         return Shape(self.schema.get("items", {}), self.types, deduced="items" not in self.schema)
 
-    def child(self, name: str) -> "Shape | None":
+    def child(self, name: str) -> Shape | None:
         """Return the shape of a field, or None if the type lacks it."""
         result = self._children.get(name)
         if result is None:
@@ -96,7 +96,7 @@ class Shape:
         return result
 
     @cached_property
-    def _other(self) -> "Shape | None":
+    def _other(self) -> Shape | None:
         """The shape of fields that are not declared."""
         extra = self.schema.get("additionalProperties")
         if isinstance(extra, Mapping):
@@ -125,7 +125,7 @@ class Shape:
             )
         return f"k:{compact(key)}"
 
-    def resolved(self, value: Any) -> "Shape":
+    def resolved(self, value: Any) -> Shape:
         """This shape, or for an untyped one the one that fits `value`: maps are open, lists atomic."""
         if self.kind != "untyped":
             return self
@@ -135,7 +135,7 @@ class Shape:
             result = self._forms[form] = self._form(form)
         return result
 
-    def _form(self, form: str) -> "Shape":
+    def _form(self, form: str) -> Shape:
         if form == "map":
             schema: dict[str, Any] = {"type": "object"}
             if not self.preserves:

@@ -273,7 +273,7 @@ def same(one: Any, other: Any) -> bool:
         return True
     if isinstance(one, dict):
         return all(same(item, other[key]) for key, item in one.items())
-    return all(map(same, one, other))
+    return all(map(same, one, other, strict=False))
 
 
 def named_members(shape: Shape, paths: FieldSet) -> FieldSet:

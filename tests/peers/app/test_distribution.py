@@ -39,7 +39,7 @@ def pack(files):
 
 def write_image(path, architecture, version=__version__):
     """Write an image in the format of `docker save`, with one package of Debian and one of Python."""
-    metadata = f"opt/gitops-ctl/lib/python3.11/site-packages/gitops_ctl-{version}.dist-info/METADATA"
+    metadata = f"opt/gitops-ctl/lib/python3.14/site-packages/gitops_ctl-{version}.dist-info/METADATA"
     layer = pack(
         {
             "etc/os-release": b"ID=debian\nVERSION_ID=12\n",

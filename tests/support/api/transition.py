@@ -39,7 +39,7 @@ class Stage:
         self._name = f"{self._path}/{metadata['name']}"
         self._old = old
 
-    def __enter__(self) -> "Stage":
+    def __enter__(self) -> Stage:
         """In the order of life: object, status, blocks that answer to the status, what became of these blocks."""
         self._made("POST", self._path, strip_to_creation(self._old))
         status = self._old.get("status", {})

@@ -49,7 +49,7 @@ class PlainApi:
         self._identity = (user, groups)
         self._token = token
 
-    def acting_as(self, user: str, *groups: str) -> "PlainApi":
+    def acting_as(self, user: str, *groups: str) -> PlainApi:
         """Another client that impersonates `user` in `groups` (and in those that every account is in)."""
         return PlainApi(self._server, user=user, groups=(*groups, "system:authenticated"))
 

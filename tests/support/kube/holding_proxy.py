@@ -43,7 +43,7 @@ class HoldingProxy:
                 await gate.wait()
                 sink.write(data)
                 await sink.drain()
-        except (ConnectionError, asyncio.CancelledError):
+        except ConnectionError, asyncio.CancelledError:
             pass
         finally:
             sink.close()

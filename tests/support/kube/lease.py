@@ -64,7 +64,7 @@ class LeaseClient:
     def draw(self) -> float:
         return 0.5
 
-    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "LeaseClient":
+    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> LeaseClient:
         assert component
         self.limits = limits
         return self

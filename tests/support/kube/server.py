@@ -122,7 +122,7 @@ class KubeServer:
     def config(self) -> ClusterConfig:
         return ClusterConfig(self.url)
 
-    async def __aenter__(self) -> "KubeServer":
+    async def __aenter__(self) -> KubeServer:
         app = web.Application(client_max_size=16 * 1024 * 1024)
         app.router.add_route("*", "/{path:.*}", self._handle)
         self._runner = web.AppRunner(app, shutdown_timeout=0.1)

@@ -57,7 +57,7 @@ class WriteHarness:
         assert (intent.problems, intent.unsupported) == ([], [])
         self._desired = DesiredState({entry.key: entry for entry in intent.entries})
 
-    def fork(self, sections: Mapping[str, Any]) -> "WriteHarness":
+    def fork(self, sections: Mapping[str, Any]) -> WriteHarness:
         """Return a harness for another team's document on the same controller."""
         other = copy.copy(self)
         other.declare(sections)

@@ -47,7 +47,7 @@ class PodCluster:
     image: str = f"{IMAGE_REPOSITORY}:{__version__}"
 
     @classmethod
-    def find(cls) -> "PodCluster":
+    def find(cls) -> PodCluster:
         if "GITOPS_CTL_PODS" not in os.environ:
             raise pytest.UsageError("run these tests with `make test-pods` or `python -m tools.pods test`")
         facts = json.loads(os.environ["GITOPS_CTL_PODS"])

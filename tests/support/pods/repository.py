@@ -42,7 +42,7 @@ class Repository:
     programs: Path | None = None
 
     @classmethod
-    def create(cls, cluster: PodCluster, home: Path, server: GitServer, ca: Path) -> "Repository":
+    def create(cls, cluster: PodCluster, home: Path, server: GitServer, ca: Path) -> Repository:
         (home / "network").mkdir(parents=True)
         (home / "password").write_text(server.login.password)
         (home / "ca.crt").write_bytes(ca.read_bytes())

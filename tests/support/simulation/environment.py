@@ -80,8 +80,8 @@ class SyncSimulation:
     tip: str
     clock: LoopClock = field(default_factory=LoopClock)
     leased: bool = False
-    image: "Image | None" = None
-    standby: "Image | None" = None
+    image: Image | None = None
+    standby: Image | None = None
     deaths: int = 0
     _server_back_s: float = 0.0
 
@@ -112,7 +112,7 @@ class SyncSimulation:
 
     # -- points ------------------------------------------------------------------------------------------------------
 
-    def pass_by(self, name: str, side: Side, image: "Image") -> None:
+    def pass_by(self, name: str, side: Side, image: Image) -> None:
         """One side of one I/O point of a process; raises what happens there."""
         if image.dead:
             raise Crash(name)

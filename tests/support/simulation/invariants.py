@@ -38,7 +38,7 @@ def contains(live: Any, declared: Any) -> bool:
     if isinstance(declared, Mapping):
         return isinstance(live, Mapping) and all(contains(live.get(name), value) for name, value in declared.items())
     if isinstance(declared, (list, tuple)):
-        return isinstance(live, list) and len(live) == len(declared) and all(map(contains, live, declared))
+        return isinstance(live, list) and len(live) == len(declared) and all(map(contains, live, declared, strict=True))
     return bool(live == declared)
 
 

@@ -8,9 +8,8 @@ import asyncio
 import selectors
 from collections.abc import Callable, Coroutine
 from datetime import UTC, datetime, timedelta
-from typing import Any, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 BEGIN_S = 1000.0
 BEGIN = datetime(2026, 2, 1, tzinfo=UTC)
 
@@ -88,7 +87,7 @@ class LoopClock:
         await asyncio.sleep(max(0.0, seconds))
 
 
-def run_virtually(scenario: Coroutine[Any, Any, T]) -> T:
+def run_virtually[T](scenario: Coroutine[Any, Any, T]) -> T:
     """Run to the end on a loop of its own; tasks that are left are an error of the caller."""
     loop = VirtualLoop()
     loop.set_exception_handler(

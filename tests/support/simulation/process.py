@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, ReplyLost, Unavailable
@@ -45,10 +45,7 @@ class Around(Protocol):
     def clock(self) -> Clock: ...
 
 
-W = TypeVar("W", bound=Around)
-
-
-class Process(Generic[W]):
+class Process[W: Around]:
     """A simulated process. Once `dead` is set, it has no further effects."""
 
     def __init__(self, harness: W, *, name: str, clock: Clock | None = None) -> None:

@@ -3,11 +3,8 @@
 import os
 import random
 from collections.abc import Sequence
-from typing import TypeVar
 
 import pytest
-
-T = TypeVar("T")
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
 """Selects the faults of a sample."""
@@ -25,6 +22,6 @@ def counts(*, always: int | None = None, soak: int, sim: int | None = None) -> p
     return pytest.mark.parametrize("count", [pytest.param(n, marks=marks) for n, marks in sizes if n is not None])
 
 
-def draw_sample(items: Sequence[T], count: int) -> list[T]:
+def draw_sample[T](items: Sequence[T], count: int) -> list[T]:
     """Return `count` of the items, or all if there are no more."""
     return random.Random(SEED).sample(items, min(count, len(items)))

@@ -101,7 +101,7 @@ class AuthorizationHarness:
     number: int = 0
 
     @classmethod
-    async def begin(cls, harness: RunningControllers, directory: Path) -> "AuthorizationHarness":
+    async def begin(cls, harness: RunningControllers, directory: Path) -> AuthorizationHarness:
         """The policy of this module is in force, a cluster runs in mode `enabled`, and the bystander is applied."""
         scene = cls(harness, RepoBuilder(directory / "bystander"), Reviews())
         scene.listen()

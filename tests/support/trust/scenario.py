@@ -122,7 +122,7 @@ class TrustScenario:
     @classmethod
     def begin(
         cls, path: Path, policy: str, *, files: Mapping[str, str] | None = None, signer: GitSigner | None = None
-    ) -> "TrustScenario":
+    ) -> TrustScenario:
         """Commit the policy as the pinned root."""
         repo = RepoBuilder(path)
         commit = repo.commit({POLICY_PATH: policy, **(files or {})}, signer=signer, message="root")

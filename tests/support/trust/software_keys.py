@@ -48,7 +48,7 @@ class SoftKey:
     extra: bytes = field(default=b"")
 
     @classmethod
-    def ed25519(cls, *, security_key: bool = False, flags: int = PRESENT, application: bytes = b"ssh:") -> "SoftKey":
+    def ed25519(cls, *, security_key: bool = False, flags: int = PRESENT, application: bytes = b"ssh:") -> SoftKey:
         private = ed25519.Ed25519PrivateKey.generate()
         public = private.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)
         name = b"sk-ssh-ed25519@openssh.com" if security_key else b"ssh-ed25519"
@@ -56,7 +56,7 @@ class SoftKey:
         return cls(name.decode(), blob, private.sign, application if security_key else b"", flags)
 
     @classmethod
-    def ecdsa_sk(cls, *, flags: int = PRESENT, application: bytes = b"ssh:") -> "SoftKey":
+    def ecdsa_sk(cls, *, flags: int = PRESENT, application: bytes = b"ssh:") -> SoftKey:
         private = ec.generate_private_key(ec.SECP256R1())
         point = private.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
         name = b"sk-ecdsa-sha2-nistp256@openssh.com"

@@ -21,7 +21,7 @@ WAIT = "import os, time; print(os.getpid(), os.getpgrp(), flush=True); time.slee
 DEAF = f"import signal; [signal.signal(n, signal.SIG_IGN) for n in (signal.SIGINT, signal.SIGTERM)]; {WAIT}"
 
 
-def started(log: Path, code: str) -> "subprocess.Popen[str]":
+def started(log: Path, code: str) -> subprocess.Popen[str]:
     argv = [sys.executable, "-c", RUN, str(log), sys.executable, "-c", code]
     return subprocess.Popen(
         argv, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True

@@ -49,7 +49,7 @@ def test_no_runtime_package_has_to_be_compiled_on_arm64() -> None:
         for package in (package for package in locked if package["name"] in needed):
             groups = (package.get("dependencies", []), *package.get("optional-dependencies", {}).values())
             needed |= {dependency["name"] for group in groups for dependency in group}
-    fits = re.compile(r"-none-any\.whl|-(cp311-cp311|cp3(\d|1[01])-abi3)-manylinux.*aarch64")
+    fits = re.compile(r"-none-any\.whl|-(cp314-cp314|cp3(\d|1[0-4])-abi3)-manylinux.*aarch64")
     with_wheel = {
         package["name"] for package in locked if any(fits.search(w["url"]) for w in package.get("wheels", ()))
     }

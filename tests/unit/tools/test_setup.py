@@ -72,7 +72,7 @@ def test_the_demo_asks_for_python_and_git_only(programs: Path) -> None:
 
 @pytest.mark.parametrize(
     ("mode", "minor", "supported"),
-    [("runtime", 10, "3.11 to 3.15"), ("runtime", 16, "3.11 to 3.15"), ("dev", 15, "3.11 to 3.14")],
+    [("runtime", 13, "3.14 or 3.15"), ("runtime", 16, "3.14 or 3.15"), ("dev", 15, "need Python 3.14\n")],
 )
 def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode: str, minor: int, supported: str):
     (programs / "git").symlink_to("/usr/bin/true")
@@ -88,9 +88,10 @@ def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode
     ("minors", "chosen"),
     [
         ({"python3": 15}, "python3"),
-        ({"python3": 15, "python3.12": 12}, "python3.12"),
+        ({"python3": 15, "python3.14": 14}, "python3.14"),
         ({"python3": 16, "python3.15": 15}, "python3.15"),
-        ({"python3": 11, "python3.14": 14}, "python3"),
+        ({"python3": 13, "python3.15": 15}, "python3.15"),
+        ({"python3": 14, "python3.15": 15}, "python3"),
     ],
 )
 def test_the_demo_prefers_a_python_that_can_run_the_tests_too(programs: Path, minors: dict[str, int], chosen: str):
@@ -104,12 +105,12 @@ def test_the_demo_prefers_a_python_that_can_run_the_tests_too(programs: Path, mi
 def test_the_tests_refuse_an_environment_that_the_demo_made_with_a_newer_python(programs: Path) -> None:
     (programs / "git").symlink_to("/usr/bin/true")
     add_python(programs / ".venv/bin/python", 15)
-    add_python(programs / "python3.12", 12)
+    add_python(programs / "python3.14", 14)
 
     done = setup(programs, "dev", python="")
 
     assert done.returncode == 1
-    assert "rm -rf .venv && make test PYTHON=python3.12" in done.stderr
+    assert "rm -rf .venv && make test PYTHON=python3.14" in done.stderr
 
 
 def test_the_script_accepts_the_versions_that_pip_accepts() -> None:

@@ -123,7 +123,7 @@ def is_same_document(left: ConfigMapping, right: ConfigMapping) -> bool:
 
 def is_same_config(left: Sequence[ConfigMapping], right: Sequence[ConfigMapping]) -> bool:
     """Return True if two configurations have the same documents in the same order."""
-    return len(left) == len(right) and all(map(is_same_document, left, right))
+    return len(left) == len(right) and all(map(is_same_document, left, right, strict=True))
 
 
 def _has_identity(document: ConfigMapping) -> bool:

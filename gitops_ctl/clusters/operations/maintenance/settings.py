@@ -139,7 +139,7 @@ class Setting:
         """Return True if a record with these IDs has the setting."""
         return any(id in ids for id in self.ids)
 
-    def selects_for_deletion(self, item: "Setting") -> bool:
+    def selects_for_deletion(self, item: Setting) -> bool:
         """Return True if this is a `$patch: delete` in the list of `item`, whose fields that item has."""
         if not (is_deletion(self.value) and isinstance(self.value, dict) and isinstance(item.value, dict)):
             return False
@@ -275,7 +275,7 @@ def _differ_only_in_place(old: Sequence[Setting], new: Sequence[Setting], ids: C
     return has_same_items and own == [item.id for item in new if item.id in own_ids]
 
 
-def _remove(setting: Setting, ids: Collection[str]) -> "ConfigTree | None":
+def _remove(setting: Setting, ids: Collection[str]) -> ConfigTree | None:
     value = setting.value
     if not setting.is_container:
         return None if setting.is_among(ids) else value

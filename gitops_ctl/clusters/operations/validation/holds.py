@@ -115,7 +115,7 @@ def _hold_unchecked_change(old: JsonObject, new: JsonObject) -> ObjectDiagnostic
 
 
 @cache
-def consent_policy() -> "PolicyEngine":
+def consent_policy() -> PolicyEngine:
     """Compile and cache the bundled admission policy that requires consent to a change of kube-proxy mode.
 
     Raises:

@@ -176,7 +176,7 @@ class PreparedCleaner:
 
         try:
             await self._discard(entry, self._watch(machine or _build_machine(entry)))
-        except (MachineUnavailable, TimeoutError):
+        except MachineUnavailable, TimeoutError:
             if machine is not None or has_node:  # a machine that has lost both was taken out of the cluster
                 problems.append("it does not answer, and boots its staged change if it restarts first")
         except GitopsError as error:

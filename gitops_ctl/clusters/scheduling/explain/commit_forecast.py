@@ -103,7 +103,7 @@ class CommitForecast:
 
 
 async def fetch_forecast(
-    client: "KubeClient", change: DeclaredChange, *, now: datetime, options: SchedulingOptions
+    client: KubeClient, change: DeclaredChange, *, now: datetime, options: SchedulingOptions
 ) -> CommitForecast:
     """Read the cluster, and forecast the scheduling documents that the commit changes.
 

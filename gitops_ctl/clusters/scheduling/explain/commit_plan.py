@@ -24,7 +24,7 @@ _NEEDS_A_CLUSTER: Final = (
 _Nodes = Mapping[str, Mapping[str, str]]
 
 
-def plan_sources(change: DeclaredChange, forecast: "CommitForecast | None") -> Iterator[ObjectPlan]:
+def plan_sources(change: DeclaredChange, forecast: CommitForecast | None) -> Iterator[ObjectPlan]:
     """Yield a plan for each TopologySource whose document or Node snapshot changes. A `forecast` needs a cluster."""
     base = change.read_before(resources.TOPOLOGY_SOURCE, resources.CONFIG_MAP)
     head = change.read_after(resources.TOPOLOGY_SOURCE, resources.CONFIG_MAP)

@@ -26,7 +26,7 @@ def kueue_path(plural: str) -> str:
 
 
 async def read_live_cluster(
-    client: "KubeClient",
+    client: KubeClient,
     *,
     options: SchedulingOptions,
     with_workloads: bool = True,
@@ -55,7 +55,7 @@ async def read_live_cluster(
     )
 
 
-async def list_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
+async def list_objects(client: KubeClient, path: str) -> tuple[JsonObject, ...]:
     """List all objects at a path; empty if the kind is not installed."""
     try:
         return tuple((await client.list_all(path)).items)
@@ -68,7 +68,7 @@ def by_name(objects: Iterable[JsonObject]) -> Mapping[str, JsonObject]:
     return {get_str(obj, "metadata", "name"): obj for obj in objects}
 
 
-async def _read_config_maps(client: "KubeClient", sources: Iterable[JsonObject]) -> Mapping[Key, JsonObject]:
+async def _read_config_maps(client: KubeClient, sources: Iterable[JsonObject]) -> Mapping[Key, JsonObject]:
     """Return the existing ConfigMaps that these sources refer to."""
     config_maps: dict[Key, JsonObject] = {}
     for reference in {item for source in sources for item in get_references(source) if item.kind == "ConfigMap"}:

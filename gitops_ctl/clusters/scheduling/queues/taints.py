@@ -70,5 +70,5 @@ def _read_declaration(queue: ManagedQueue) -> Tolerations | None:
     """Return None for a missing annotation, and for an invalid one, which the queue's condition reports."""
     try:
         return parse_tolerations(queue.annotations[TOLERATE_TAINTS])
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return None

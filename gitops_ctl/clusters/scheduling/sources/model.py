@@ -96,7 +96,7 @@ class TopologySource:
         return matches_selector(self.selector, labels)
 
 
-def has_applied(source: JsonObject, snapshot: "TopologySnapshot") -> bool:
+def has_applied(source: JsonObject, snapshot: TopologySnapshot) -> bool:
     """Return True if this is the source's last applied snapshot. Up to 0.4.0, only its revision was recorded."""
     if stored := get_str(source, "status", "snapshotDigest"):
         return stored == snapshot.digest

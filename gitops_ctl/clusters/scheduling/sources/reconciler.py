@@ -165,7 +165,7 @@ class TopologySourceReconciler:
 
         try:
             await write_features(plan.features, deps=self._deps, progress=progress)
-        except (Conflict, LeadershipLost):
+        except Conflict, LeadershipLost:
             raise
         except (BlockedError, TerminalError) as error:
             self._deps.emit(obj, "Warning", error.reason, error.message)

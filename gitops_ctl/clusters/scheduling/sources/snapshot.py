@@ -141,7 +141,7 @@ class _Scalar:
 @dataclass(frozen=True, slots=True)
 class _Mapping:
     position: SnapshotPosition
-    entries: tuple[tuple[_Scalar, "_Node"], ...]
+    entries: tuple[tuple[_Scalar, _Node], ...]
 
 
 @dataclass(frozen=True, slots=True)

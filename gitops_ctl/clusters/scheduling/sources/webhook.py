@@ -152,11 +152,11 @@ async def _read_body(response: StreamedResponse) -> bytes:
 def _build_tls_context(webhook: WebhookRequest) -> ssl.SSLContext:
     try:
         context = build_client_context(webhook.ca)
-    except (ssl.SSLError, ValueError):
+    except ssl.SSLError, ValueError:
         raise _FailedError("the CA bundle contains no valid certificate") from None
     if webhook.certificate is not None:
         try:
             load_client_certificate(context, *webhook.certificate)
-        except (ssl.SSLError, ValueError):
+        except ssl.SSLError, ValueError:
             raise _FailedError("the client certificate and key are invalid or do not match") from None
     return context

@@ -154,7 +154,7 @@ class _Block:
     is_mapped: bool = True
 
     @classmethod
-    def locate(cls, document: Document, pointer: str) -> "_Block":
+    def locate(cls, document: Document, pointer: str) -> _Block:
         """Locate the text at `pointer`. Only a literal block of YAML keeps the lines of the text."""
         node = None if document.file.endswith(".json") else _node(document, document.base + pointer)
         if not isinstance(node, yaml.ScalarNode) or node.style != _LITERAL:

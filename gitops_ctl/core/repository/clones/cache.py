@@ -104,12 +104,12 @@ class CloneCache:
         with self._lock:
             return self._ensure_newest(self._get_clone_dir(url, tenant))
 
-    def lease(self, url: GitUrl, *, tenant: str) -> "CloneLease":
+    def lease(self, url: GitUrl, *, tenant: str) -> CloneLease:
         """Return a lease on a clone's current directory, created if necessary. It stays on disk until it is closed."""
         with self._lock:
             return self._acquire(self._ensure_newest(self._get_clone_dir(url, tenant)))
 
-    def lease_path(self, path: Path) -> "CloneLease":
+    def lease_path(self, path: Path) -> CloneLease:
         """Lease a generation from `get_path`. It stays on disk until the lease is closed.
 
         Raises:
@@ -190,7 +190,7 @@ class CloneCache:
             return False
         return path not in self._failed_at or packs >= self._failed_at[path] + FEW_PACKS
 
-    def _acquire(self, path: Path) -> "CloneLease":
+    def _acquire(self, path: Path) -> CloneLease:
         self._readers[path] = self._readers.get(path, 0) + 1
         return CloneLease(path, self)
 

@@ -224,6 +224,6 @@ def is_valid_clone(path: Path) -> bool:
                 target = read_ref(store, name)
                 if target is None or compute_object_id((obj := store.read(target)).kind, obj.data) != target:
                     return False
-    except (GitopsError, pygit2.GitError, OSError, ValueError):
+    except GitopsError, pygit2.GitError, OSError, ValueError:
         return False
     return True

@@ -17,7 +17,7 @@ from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.repository.remote.errors import error_from_status, host_verification_error, sanitize
 from gitops_ctl.core.repository.remote.fetch import Credentials, FetchRequest, RemoteTip
 from gitops_ctl.core.repository.remote.tunnel import open_tunnel
-from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
 
 MAX_RESPONSE_BYTES: Final = 64 * 1024 * 1024
 USER_AGENT: Final = "git/2.0 (gitops-ctl)"
@@ -78,7 +78,7 @@ def _get(request: FetchRequest, *, service: str) -> Iterator[http.client.HTTPRes
     headers = {"User-Agent": USER_AGENT, "Accept": "*/*", "Pragma": "no-cache"}
     if value := build_authorization(request.credentials):
         headers["Authorization"] = value
-    context = build_client_context(request.ca or None, flags=PYTHON_FLAGS)
+    context = build_client_context(request.ca or None, flags=PRIVATE_CA_FLAGS)
     host = url.host.strip("[]")
     with closing(
         http.client.HTTPSConnection(host, url.port, timeout=request.limits.timeout_s, context=context)

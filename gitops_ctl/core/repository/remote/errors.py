@@ -65,7 +65,7 @@ def parse_retry_after(headers: Mapping[str, str]) -> float | None:
         return min(float(text), MAX_RETRY_AFTER_S)
     try:
         wait = (parsedate_to_datetime(text) - parsedate_to_datetime(headers.get("date", ""))).total_seconds()
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         return None
     return min(max(wait, 0.0), MAX_RETRY_AFTER_S)
 

@@ -5,7 +5,7 @@ import math
 from collections.abc import Callable, Coroutine
 from concurrent.futures import Future
 from dataclasses import dataclass, field, replace
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 from weakref import WeakValueDictionary
 
 from gitops_ctl.api.names import LOGIN_RECORD_SECRET
@@ -27,8 +27,6 @@ from gitops_ctl.devices.access.accounts.store import REFRESH_S, AccountStore
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
 from gitops_ctl.devices.access.credentials import Login
 from gitops_ctl.devices.model.identity import WorkerShare
-
-T = TypeVar("T")
 
 _PROOF_S: Final = 1.0
 """For this long after a success, logins do not wait for each other. The next group starts with one login again."""
@@ -58,7 +56,7 @@ class Account:
     has_unknown_members: bool
     share: WorkerShare
     check_device: Callable[[str], None]
-    members: WeakValueDictionary[str, "AccountMember"] = field(default_factory=WeakValueDictionary)
+    members: WeakValueDictionary[str, AccountMember] = field(default_factory=WeakValueDictionary)
     proven: dict[str, float] = field(default_factory=dict)
     new_passwords: set[str] = field(default_factory=set)
     requested: set[str] = field(default_factory=set)
@@ -136,7 +134,7 @@ class AccountMember:
     def is_held(self) -> bool:
         return all(self._list_holding_failures(password) for password in self.passwords)
 
-    def submit(self, call: Coroutine[Any, Any, T]) -> Future[T]:
+    def submit[T](self, call: Coroutine[Any, Any, T]) -> Future[T]:
         """Start `begin` or `finish` from another thread."""
         return asyncio.run_coroutine_threadsafe(call, self._loop)
 

@@ -4,11 +4,9 @@ import enum
 from collections.abc import Coroutine
 from concurrent.futures import Future
 from dataclasses import dataclass
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from gitops_ctl.devices.access.accounts.record import Trial
-
-T = TypeVar("T")
 
 
 class LoginAnswer(enum.Enum):
@@ -36,7 +34,7 @@ class LoginTurn:
 class LoginTurns(Protocol):
     """Gives one device its turns. `AccountMember` implements and documents it."""
 
-    def submit(self, call: Coroutine[Any, Any, T]) -> Future[T]: ...
+    def submit[T](self, call: Coroutine[Any, Any, T]) -> Future[T]: ...
 
     async def begin(self, *, is_gnoi: bool = False) -> LoginTurn: ...
 

@@ -65,7 +65,7 @@ class AccountRecord(msgspec.Struct, frozen=True):
             item.server == server and item.password == password and not item.is_only_gnoi for item in self.rejections
         )
 
-    def add_rejection(self, rejection: Rejection) -> "AccountRecord":
+    def add_rejection(self, rejection: Rejection) -> AccountRecord:
         def is_replaced(item: Rejection) -> bool:
             is_same_source = item.server == rejection.server and item.password == rejection.password
             return is_same_source and (item.sent_at == rejection.sent_at or not item.counts_for_password)
@@ -73,7 +73,7 @@ class AccountRecord(msgspec.Struct, frozen=True):
         kept = [item for item in self.rejections if not is_replaced(item)]
         return replace(self, rejections=(*kept, rejection)[-_KEPT_REJECTIONS:])
 
-    def add_success(self, server: str, password: str, sent_at: float) -> "AccountRecord":
+    def add_success(self, server: str, password: str, sent_at: float) -> AccountRecord:
         """Stop counting the rejections of the logins that were sent before this one."""
         rejections = []
         for item in self.rejections:
@@ -85,12 +85,12 @@ class AccountRecord(msgspec.Struct, frozen=True):
                 rejections.append(replace(item, counts_for_account=False, counts_for_password=False))
         return replace(self, rejections=tuple(rejections))
 
-    def note_accepted_trial(self, now: float) -> "AccountRecord":
+    def note_accepted_trial(self, now: float) -> AccountRecord:
         return replace(self, accepted_at=now)
 
-    def start_trial(self, trial: Trial) -> "AccountRecord":
+    def start_trial(self, trial: Trial) -> AccountRecord:
         running = [item for item in self.trials if abs(trial.sent_at - item.sent_at) < TRIAL_LIMIT_S]
         return replace(self, trials=(*running, trial))
 
-    def end_trial(self, trial: Trial) -> "AccountRecord":
+    def end_trial(self, trial: Trial) -> AccountRecord:
         return replace(self, trials=tuple(item for item in self.trials if item != trial))

@@ -19,12 +19,10 @@ from gitops_ctl.devices.access.timeouts import run_with_timeout
 _FIRST_REPLY_S: Final = 30.0
 _MAX_REPLY_BYTES: Final = 16 * 2**20
 
-SampleSource: TypeAlias = Callable[[GnoiTarget, SubscriptionRequest], AsyncGenerator[list[Sample], None]]
+SampleSource: TypeAlias = Callable[[GnoiTarget, SubscriptionRequest], AsyncGenerator[list[Sample]]]
 
 
-async def subscribe(
-    target: GnoiTarget, request: SubscriptionRequest, *, clock: Clock
-) -> AsyncGenerator[list[Sample], None]:
+async def subscribe(target: GnoiTarget, request: SubscriptionRequest, *, clock: Clock) -> AsyncGenerator[list[Sample]]:
     """Yield the numbers of each reply, also if it has none. The caller closes the generator.
 
     Raises:
@@ -61,7 +59,7 @@ async def subscribe(
 
 
 async def _start(
-    call: "grpc.aio.StreamStreamCall[gnmi_pb2.SubscribeRequest, gnmi_pb2.SubscribeResponse]",
+    call: grpc.aio.StreamStreamCall[gnmi_pb2.SubscribeRequest, gnmi_pb2.SubscribeResponse],
     request: SubscriptionRequest,
 ) -> object:
     """Send the request, and return the first reply. The request stream stays open: closing it ends the call."""
@@ -71,7 +69,7 @@ async def _start(
     return await call.read()
 
 
-def _build_request(request: SubscriptionRequest) -> "gnmi_pb2.SubscribeRequest":
+def _build_request(request: SubscriptionRequest) -> gnmi_pb2.SubscribeRequest:
     subscriptions = [
         gnmi_pb2.Subscription(
             path=_build_path(path, request.origin),
@@ -87,7 +85,7 @@ def _build_request(request: SubscriptionRequest) -> "gnmi_pb2.SubscribeRequest":
     return gnmi_pb2.SubscribeRequest(subscribe=subscription_list)
 
 
-def _build_path(path: GnmiPath, origin: str) -> "gnmi_pb2.Path":
+def _build_path(path: GnmiPath, origin: str) -> gnmi_pb2.Path:
     """Choose the origin as Cisco's client does: https://github.com/cisco-ie/cisco-gnmi-python, `xe.py`."""
     elements = [gnmi_pb2.PathElem(name=element.name, key=dict(element.keys)) for element in path]
     return gnmi_pb2.Path(origin=origin or ("rfc7951" if ":" in path[0].name else "openconfig"), elem=elements)

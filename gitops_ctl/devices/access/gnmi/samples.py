@@ -19,23 +19,23 @@ _NUMBER: Final = re.compile(r"-?[0-9]{1,20}(\.[0-9]{1,18})?")
 _MAX_DEPTH: Final = 32
 
 
-def list_samples(notification: "gnmi_pb2.Notification") -> Iterator[Sample]:
+def list_samples(notification: gnmi_pb2.Notification) -> Iterator[Sample]:
     """Yield each leaf of a notification whose value is a number. Raises ValueError for a value that is no JSON."""
     prefix = _read_path(notification.prefix)
     for update in notification.update:
         yield from _list_numbers((*prefix, *_read_path(update.path)), _read_value(update.val))
 
 
-def _read_path(path: "gnmi_pb2.Path") -> GnmiPath:
+def _read_path(path: gnmi_pb2.Path) -> GnmiPath:
     return tuple(PathElement(element.name, tuple(sorted(element.key.items()))) for element in path.elem)
 
 
-def _read_value(value: "gnmi_pb2.TypedValue") -> Any:
+def _read_value(value: gnmi_pb2.TypedValue) -> Any:
     kind = value.WhichOneof("value")
     if kind in ("json_ietf_val", "json_val"):
         try:
             return msgspec.json.decode(getattr(value, kind).decode(errors="replace") or "null")
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             raise ValueError("the device sent a value that is no JSON") from None
     return getattr(value, kind) if kind in ("int_val", "uint_val", "double_val", "float_val") else None
 

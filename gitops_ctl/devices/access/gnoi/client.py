@@ -12,7 +12,7 @@ import hashlib
 from collections.abc import AsyncIterator
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Protocol, TypeVar
+from typing import TYPE_CHECKING, Final, Protocol
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
@@ -37,8 +37,6 @@ from gitops_ctl.devices.access.timeouts import run_with_timeout
 if TYPE_CHECKING:
     from google.protobuf.message import Message
 
-M = TypeVar("M", bound="Message")
-Q = TypeVar("Q", bound="Message")
 
 READ_TIMEOUT_S: Final = 30.0
 FILE_STALL_S: Final = 60.0
@@ -200,7 +198,7 @@ class GnoiSession:
         if status == UNAUTHENTICATED and self._target.turns is not None:
             await self._target.turns.count_rejection()
 
-    async def _read(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
+    async def _read[Q: Message, M: Message](self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
         """Send a read call when the account allows it. A success proves nothing: a device may ignore the password."""
         async with take_turn(self._target.turns, is_gnoi=True) as turn:
             try:
@@ -212,7 +210,9 @@ class GnoiSession:
             turn.answer = LoginAnswer.UNPROVEN
             return response
 
-    async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, timeout_s: float) -> M:
+    async def _call[Q: Message, M: Message](
+        self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, timeout_s: float
+    ) -> M:
         async def call() -> M:
             return await stub(request, metadata=self._target.metadata)
 

@@ -200,7 +200,7 @@ class InstallStream:
             return await self._send_content()
         except TimeoutError:
             return self._build_unknown(f"the transfer stalled: the device accepted no data for {STALL_TIMEOUT_S:g} s")
-        except (grpc.aio.AioRpcError, asyncio.InvalidStateError):
+        except grpc.aio.AioRpcError, asyncio.InvalidStateError:
             return None
         except (OSError, GitopsError) as error:
             return self._build_unknown(f"the image became unreadable: {sanitize_text(str(error))}")
@@ -238,7 +238,7 @@ class InstallStream:
             async with asyncio.timeout(_CLOSE_TIMEOUT_S):
                 await self._call.done_writing()
                 await self._call.code()
-        except (TimeoutError, grpc.aio.AioRpcError, asyncio.InvalidStateError):
+        except TimeoutError, grpc.aio.AioRpcError, asyncio.InvalidStateError:
             pass
 
     def _add_transfer_state(self, outcome: CallOutcome) -> CallOutcome:

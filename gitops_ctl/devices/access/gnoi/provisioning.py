@@ -77,7 +77,7 @@ class CertificateSigner:
         try:
             request = x509.load_pem_x509_csr(request_pem)
             public_key = request.public_key() if request.is_signature_valid else None
-        except (ValueError, UnsupportedAlgorithm):
+        except ValueError, UnsupportedAlgorithm:
             public_key = None
         if not isinstance(public_key, rsa.RSAPublicKey) or public_key.key_size < KEY_BITS:
             message = f"the device sent no valid CSR for an RSA key of {KEY_BITS} bits"
@@ -153,7 +153,7 @@ def is_issued_by(certificate: x509.Certificate, issuer: x509.Certificate) -> boo
     """Return True if the issuer has signed the certificate."""
     try:
         certificate.verify_directly_issued_by(issuer)
-    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
+    except ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm:
         return False
     return True
 
@@ -214,7 +214,7 @@ def _build_parameters(template: x509.Certificate, address: str) -> dict[str, str
 def _parse_key(material: ProvisioningMaterial) -> rsa.RSAPrivateKey:
     try:
         key = load_pem_private_key(material.key, password=None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         key = None
     if not isinstance(key, rsa.RSAPrivateKey):
         raise _build_error("ca.key is missing, or not an RSA key in PEM without a passphrase")
@@ -228,7 +228,7 @@ def _parse_certificates(data: Mapping[str, bytes], name: str) -> list[x509.Certi
         certificates = x509.load_pem_x509_certificates(data.get(name, b""))
         for certificate in certificates:
             _ = certificate.extensions, certificate.subject  # parsed on first use
-    except (ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+    except ValueError, x509.DuplicateExtension, x509.UnsupportedGeneralNameType:
         raise _build_error(f"{name} is missing, or not a certificate in PEM") from None
     return certificates
 

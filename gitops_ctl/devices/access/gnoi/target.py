@@ -119,7 +119,7 @@ def _require_key_pair(certificate: bytes, key: bytes) -> None:
         raise _build_material_error("tls.crt contains no certificate")
     try:
         private = load_pem_private_key(key, password=None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         raise _build_material_error("tls.key is not a PEM private key without a passphrase") from None
     if not isinstance(private, rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey):
         raise _build_material_error("tls.key is neither an RSA nor an elliptic curve key")

@@ -146,7 +146,7 @@ def _add_private_cas(context: ssl.SSLContext, file: Path | None) -> str:
         return "a private CA needs the manager's --image-source-ca"
     try:
         context.load_verify_locations(cadata=file.read_text(encoding="ascii", errors="ignore"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return f"{file} is missing or has no PEM certificate"
     return f"the CAs in {file} were tried too"
 

@@ -11,7 +11,7 @@ import stat
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 import paramiko
 
@@ -27,8 +27,6 @@ from gitops_ctl.devices.access.images.download import (
     build_unreachable_error,
     require_size,
 )
-
-T = TypeVar("T")
 
 _REQUEST_BYTES: Final = 32 * 1024
 _WINDOW_BYTES: Final = 32 * _REQUEST_BYTES
@@ -62,7 +60,7 @@ async def open_sftp_download(
         connection.close()
 
 
-async def _open_with_timeout(connection: "_Connection", endpoint: ImageEndpoint, addresses: Sequence[str]) -> int:
+async def _open_with_timeout(connection: _Connection, endpoint: ImageEndpoint, addresses: Sequence[str]) -> int:
     """Connect and open the file within a time limit, and return its size.
 
     paramiko would wait forever for the sftp subsystem and its version; closing the connection ends that wait.
@@ -74,7 +72,7 @@ async def _open_with_timeout(connection: "_Connection", endpoint: ImageEndpoint,
         raise build_unreachable_error(endpoint, f"the file could not be opened within {_OPEN_TIMEOUT_S:g} s") from None
 
 
-async def _iter_chunks(connection: "_Connection", size: int) -> AsyncIterator[bytes]:
+async def _iter_chunks(connection: _Connection, size: int) -> AsyncIterator[bytes]:
     for offset in range(0, size, _WINDOW_BYTES):
         yield await connection.run_in_thread(partial(connection.read_window, offset, min(_WINDOW_BYTES, size - offset)))
 
@@ -92,7 +90,7 @@ class _Connection:
         self._transport: paramiko.Transport | None = None
         self._file: paramiko.SFTPFile | None = None
 
-    async def run_in_thread(self, call: Callable[[], T]) -> T:
+    async def run_in_thread[T](self, call: Callable[[], T]) -> T:
         """Run `call` in the connection's thread and return its result."""
         return await asyncio.get_running_loop().run_in_executor(self._thread, call)
 

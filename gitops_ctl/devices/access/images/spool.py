@@ -313,7 +313,7 @@ def _open_stored(directory: Path, spec: ImageSpec) -> BinaryIO:
     raise Unavailable(message, code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
 
 
-def _write(file: FileIO, chunk: bytes, digest: "hashlib._Hash") -> None:
+def _write(file: FileIO, chunk: bytes, digest: hashlib._Hash) -> None:
     rest = memoryview(chunk)
     while rest:
         rest = rest[file.write(rest) :]

@@ -63,7 +63,7 @@ class JournalClaim:
     step: JournalStep = JournalStep.INTENT
     sequence: int = 0
 
-    def advance(self, step: JournalStep, sequence: int) -> "JournalClaim":
+    def advance(self, step: JournalStep, sequence: int) -> JournalClaim:
         """Return a copy of this record with the given step and sequence number."""
         return replace(self, step=step, sequence=sequence)
 

@@ -112,7 +112,7 @@ class ClaimJournal:
     @classmethod
     def open(
         cls, directory: Path, *, new_id: str, disk: JournalDisk | None = None, allow_degraded: bool = False
-    ) -> "ClaimJournal":
+    ) -> ClaimJournal:
         """Open the journal in a directory, or create one with the id `new_id`.
 
         Args:

@@ -16,7 +16,7 @@ from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, nullcontext
 from functools import partial
-from typing import Final, Protocol, TypeVar
+from typing import Final, Protocol
 from weakref import WeakKeyDictionary
 
 import structlog
@@ -48,7 +48,6 @@ __all__ = [
 
 log = structlog.get_logger(__name__)
 
-T = TypeVar("T")
 
 MAX_SESSIONS: Final = 256
 _LOGIN_LOCKS: Final[WeakKeyDictionary[LoginChoice, asyncio.Lock]] = WeakKeyDictionary()
@@ -57,7 +56,7 @@ _LOGIN_LOCKS: Final[WeakKeyDictionary[LoginChoice, asyncio.Lock]] = WeakKeyDicti
 class NetconfSession:
     """An open NETCONF session. Concurrent calls run one after the other."""
 
-    def __init__(self, session: PinnedSession, thread: "_SessionThread", limits: NetconfLimits) -> None:
+    def __init__(self, session: PinnedSession, thread: _SessionThread, limits: NetconfLimits) -> None:
         self._session = session
         self._thread = thread
         self._limits = limits
@@ -236,7 +235,7 @@ class _SessionThread:
         # A daemon thread, so that a hanging DNS lookup cannot keep the process from exiting.
         threading.Thread(target=self._serve, name=name, daemon=True).start()
 
-    async def run(self, call: Callable[[], T], *, limit_s: float, timeout_error: Exception) -> T:
+    async def run[T](self, call: Callable[[], T], *, limit_s: float, timeout_error: Exception) -> T:
         """Run `call` in the thread and return its result. After `limit_s`, raise `timeout_error`.
 
         A timeout or a cancellation also aborts the connection.
@@ -273,7 +272,7 @@ class _SessionThread:
             call()
 
 
-def _resolve_future(done: "Future[T]", call: Callable[[], T]) -> None:
+def _resolve_future[T](done: Future[T], call: Callable[[], T]) -> None:
     if not done.set_running_or_notify_cancel():
         return
     try:
@@ -283,7 +282,7 @@ def _resolve_future(done: "Future[T]", call: Callable[[], T]) -> None:
 
 
 @asynccontextmanager
-async def open_with_either_login(
+async def open_with_either_login[T](
     endpoint: SshEndpoint, open_session: Callable[[SshEndpoint], AbstractAsyncContextManager[T]]
 ) -> AsyncIterator[T]:
     """Yield a session of `open_session`. During a password change, try the other stored login if the first fails.

@@ -137,7 +137,7 @@ class DeviceSessions:
         return _GuestSessions(self, is_urgent, is_check, on_turn)
 
     @asynccontextmanager
-    async def _open_for_guest(self, endpoint: SshEndpoint, guest: "_GuestSessions") -> AsyncIterator[NetconfSession]:
+    async def _open_for_guest(self, endpoint: SshEndpoint, guest: _GuestSessions) -> AsyncIterator[NetconfSession]:
         places = self._get_places(endpoint)
         asked_s = self._clock.boot_s()
         async with (
@@ -150,7 +150,7 @@ class DeviceSessions:
                 yield session
 
     def _take_turn_among_workers(
-        self, endpoint: SshEndpoint, guest: "_GuestSessions", *, asked_s: float
+        self, endpoint: SshEndpoint, guest: _GuestSessions, *, asked_s: float
     ) -> AbstractAsyncContextManager[None]:
         """Return the turn of a check. An urgent one cannot dismiss a slow guest of another worker, so it joins it."""
         if self.check_turns is None or not guest.is_check:

@@ -50,7 +50,7 @@ class NetconfEditor:
     those from `list_secrets()` are redacted from error text.
     """
 
-    def __init__(self, session: "NetconfSession", list_secrets: Callable[[], Iterable[str]] = tuple) -> None:
+    def __init__(self, session: NetconfSession, list_secrets: Callable[[], Iterable[str]] = tuple) -> None:
         self.session = session
         self._list_secrets = list_secrets
         self._locks: list[Datastore] = []

@@ -10,14 +10,12 @@ from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, nullcontext
 from dataclasses import dataclass, field
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfSession, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.access.suppression import log_and_suppress
-
-T = TypeVar("T")
 
 LOGIN_PROOF_S: Final = 3600.0
 """How long a successful login vouches for the account."""
@@ -72,7 +70,7 @@ class HeldSessions:
             self._vouch(endpoint, for_s=LOGIN_PROOF_S)
             yield session
 
-    async def read(self, endpoint: SshEndpoint, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T | None:
+    async def read[T](self, endpoint: SshEndpoint, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T | None:
         """Call `send` with a factory of the held session, and return its result. `send` must change nothing.
 
         Returns None if no session can be lent, or if anything fails in it. The caller then logs in, and only that

@@ -12,13 +12,11 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Self, TypeVar
+from typing import Self
 
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfSession, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.access.suppression import log_and_suppress
-
-T = TypeVar("T")
 
 
 class SessionKeeper:
@@ -49,7 +47,7 @@ class SessionKeeper:
         """The session factory for a step that tests the login. It always logs in anew, and keeps that session open."""
         return _Sessions(self, is_new=True, is_kept=True)
 
-    async def read(self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
+    async def read[T](self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
         """Call `send` with a factory that reuses the kept session, and return its result.
 
         If there is no such session, or it turns out to be dead, `send` gets a new one. So it may run twice, and must

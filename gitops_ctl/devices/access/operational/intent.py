@@ -62,7 +62,7 @@ class NetworkIntent:
         """Return False if an IS-IS neighbor's interface is set to the other level only. The base class returns True."""
         return True
 
-    def ends(self, entry: HealthEntry, before: "NetworkIntent") -> bool:
+    def ends(self, entry: HealthEntry, before: NetworkIntent) -> bool:
         """Return True if the change from `before` to this configuration is meant to take a neighbor or port down.
 
         That is so if it removes one of the entry's `list_conditions`. It is False if either configuration is unknown.

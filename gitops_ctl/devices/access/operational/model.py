@@ -8,7 +8,7 @@ these types (`StateReader`). Sizes are in bytes; rates and speeds are in bits pe
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import StrEnum
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 from gitops_ctl.devices.model.neighbors import (
     Capability,
@@ -16,12 +16,11 @@ from gitops_ctl.devices.model.neighbors import (
 )
 from gitops_ctl.devices.model.versions import matches_target
 
-T = TypeVar("T")
 _MAX_SUMMARY_LENGTH = 256
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceReading(Generic[T]):
+class DeviceReading[T]:
     """A value read from a device. `gaps` describes the parts that were missing or unreadable."""
 
     value: T
@@ -181,7 +180,7 @@ class InstallState:
     now: datetime | None = field(default=None, compare=False)
 
     @property
-    def on_all_supervisors(self) -> "InstallState":
+    def on_all_supervisors(self) -> InstallState:
         """This state without the versions that some supervisor lacks."""
         return replace(self, versions=tuple(version for version in self.versions if version.name not in self.partial))
 

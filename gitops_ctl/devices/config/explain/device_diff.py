@@ -85,7 +85,7 @@ class DeviceDiff:
     error: str = ""
     data: DataDiff = field(default_factory=DataDiff)
     enforced: tuple[str, ...] = ()
-    pending: "DeviceDiff | None" = None
+    pending: DeviceDiff | None = None
     staying: tuple[DataChange, ...] = ()
     removable: tuple[DataChange, ...] = ()
     removals: tuple[JsonObject, ...] = ()

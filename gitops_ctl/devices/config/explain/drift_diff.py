@@ -52,7 +52,7 @@ class DriftReader:
     profile: DeviceProfile
 
     @classmethod
-    def from_object(cls, obj: JsonObject) -> "DriftReader":
+    def from_object(cls, obj: JsonObject) -> DriftReader:
         spec = read_device_spec(obj)
         status = view_config(obj).status
         profile = read_status_profile(spec.driver, status)
@@ -116,7 +116,7 @@ class DriftReader:
         applied = [(entry, trail) for entry, trail in zip(entries, trails, strict=True) if trail]
         try:
             before, after = self._read_sides(applied) if applied else (DataNode("mapping"), DataNode("mapping"))
-        except (InvalidConfiguration, ValueError):
+        except InvalidConfiguration, ValueError:
             return DataDiff(changes=tuple(map(self.describe_entry, stored)))
         changes = {change.steps: self._show_declared(change) for change in diff_data(before, after)}
         by_key = {change.key: change for change in changes.values()}

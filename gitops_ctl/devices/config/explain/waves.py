@@ -131,7 +131,7 @@ def read_device_place(device: JsonObject) -> tuple[NamespacedName, DeviceState]:
 
 
 async def fetch_paced_fleet(
-    client: "KubeClient",
+    client: KubeClient,
     configs: Sequence[JsonObject],
     *,
     warn: Callable[[str], None],
@@ -176,7 +176,7 @@ async def fetch_paced_fleet(
 
 
 async def fetch_policy_limit(
-    client: "KubeClient", devices: Collection[DeviceState], name: NamespacedName | None = None
+    client: KubeClient, devices: Collection[DeviceState], name: NamespacedName | None = None
 ) -> int:
     """Return how many devices the fleet policy allows at once; 0 if no administrator has written one.
 
@@ -187,7 +187,7 @@ async def fetch_policy_limit(
     return compute_policy_limit(policy, devices) if policy else 0
 
 
-async def fetch_policy(client: "KubeClient", name: NamespacedName | None) -> FleetPolicy | None:
+async def fetch_policy(client: KubeClient, name: NamespacedName | None) -> FleetPolicy | None:
     """Return the fleet policy, or None if no administrator has written one. Raises as `fetch_policy_limit` does."""
     name = name or NamespacedName(await client.fetch_system_namespace(), DEFAULT_POLICY_NAME)
     policy = await client.find(CONFIG_MAP.path(*name))

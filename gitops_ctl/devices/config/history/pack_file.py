@@ -91,7 +91,7 @@ class ScannedPack:
         while offset < len(self._data):
             try:
                 end = _parse_record(self._data, offset).end
-            except (ValueError, IndexError, zlib.error):
+            except ValueError, IndexError, zlib.error:
                 offset += 1
             else:
                 found.append(offset)

@@ -68,7 +68,7 @@ class HistoryReader:
 
     def __init__(
         self,
-        client: "KubeClient | None",
+        client: KubeClient | None,
         namespace: str,
         *,
         locations: Sequence[str] = (),
@@ -208,7 +208,7 @@ class HistoryReader:
             raise BlockedError(status.message, hint=hint)
         return "".join(item.output for item in status.outputs)
 
-    def _require_client(self) -> "KubeClient":
+    def _require_client(self) -> KubeClient:
         if self._client is None:
             raise BlockedError("the network worker was not asked")
         return self._client

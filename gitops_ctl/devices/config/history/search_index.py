@@ -126,7 +126,7 @@ class IndexFiles:
                 encrypted = file.read()
             data = _build_cipher(version).decrypt(encrypted[:_NONCE_BYTES], encrypted[_NONCE_BYTES:], None)
             return msgspec.msgpack.decode(zlib.decompress(data), type=DeviceIndex)
-        except (FileNotFoundError, InvalidTag):
+        except FileNotFoundError, InvalidTag:
             return None
         except (OSError, ValueError, zlib.error, msgspec.DecodeError) as error:
             log.info("search index not read", device=device.name, error=str(error))

@@ -54,7 +54,7 @@ class StoredState:
         driver = load_driver(self.entry.origin.driver)
         return driver.parse(driver.decode(self.content), SecretMask(b""), self.profile)
 
-    def build_listing(self, unlike: "StoredState | None" = None) -> list[ListedLine]:
+    def build_listing(self, unlike: StoredState | None = None) -> list[ListedLine]:
         """Return the configuration as people read it. Sections that are the same in `unlike` may be left out."""
         lister = find_lister(self.entry.origin.driver)
         if lister is None:

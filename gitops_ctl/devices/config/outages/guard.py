@@ -57,7 +57,7 @@ class _Inputs:
     samples: Mapping[str, DeviceSample]
     graph: str
 
-    def is_rest_of(self, earlier: "_Inputs") -> bool:
+    def is_rest_of(self, earlier: _Inputs) -> bool:
         """Return True if all that differs from earlier inputs is that some of their writes are done."""
         is_same_network = replace(self, behind=earlier.behind) == earlier
         done = earlier.behind - self.behind

@@ -56,7 +56,7 @@ class _Sighting(NamedTuple):
 
 def build_cabling(
     devices: Mapping[NamespacedName, DeviceState], hostnames: Mapping[NamespacedName, str], *, remembers: bool = False
-) -> "Cabling":
+) -> Cabling:
     """Return the graph of the cables between these devices, from their CDP and LLDP neighbors.
 
     `hostnames` has the name that a device announces, as an object name, if that is known. If it `remembers`, a device
@@ -89,7 +89,7 @@ def list_missing(
 
 
 @lru_cache(maxsize=2)
-def _build_once(places: frozenset[_Place]) -> "Cabling":
+def _build_once(places: frozenset[_Place]) -> Cabling:
     """Build the cabling, or return the last one. A large change is planned once a second, and cables hardly change."""
     return Cabling({place.key: place for place in places})
 

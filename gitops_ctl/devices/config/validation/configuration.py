@@ -55,7 +55,7 @@ def check_mapping(
     secret_pointers: Collection[str],
     profile: DeviceProfile,
     mistyped: Severity = "error",
-    validator: "RepeatedValidator | None" = None,
+    validator: RepeatedValidator | None = None,
 ) -> list[ObjectDiagnostic]:
     """Validate a configuration against the mapping tables, and return the errors and warnings.
 
@@ -153,7 +153,7 @@ def _may_be_unresolved(configuration: JsonObject) -> bool:
     """Return False if no value can be unresolved. It searches the JSON text, which is much faster than a walk."""
     try:
         text = msgspec.json.encode(configuration)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return True
     return any(sign in text for sign in _UNRESOLVED_SIGNS)
 

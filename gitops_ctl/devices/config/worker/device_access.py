@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 import structlog
 
@@ -34,7 +34,6 @@ from gitops_ctl.devices.worker.device_context import DeviceContext
 
 log = structlog.get_logger(__name__)
 
-T = TypeVar("T")
 
 RECHECK_S: Final = 1800.0
 _STATE_RETRY_S: Final = 10.0
@@ -92,11 +91,11 @@ class DeviceAccess:
             self._is_routine = False
             self._is_verified = False  # a write verifies the chassis that its own login reaches
 
-    async def read_held(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T | None:
+    async def read_held[T](self, read: Callable[[ConfigSession], Awaitable[T]]) -> T | None:
         """Run `read` in the session of the history. Return None if that cannot be lent, or fails."""
         return await self.deps.netconf.held.read(self.endpoint, partial(self._run_in_session, read))
 
-    async def _send_read(self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
+    async def _send_read[T](self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
         result = await self.deps.netconf.held.read(self.endpoint, send) if self._is_routine else None
         return await self.keeper.read(send) if result is None else result
 
@@ -105,7 +104,7 @@ class DeviceAccess:
         async with self._report_errors():
             return await self._send_read(lambda client: read_running(self.driver, client, self.endpoint, subtree))
 
-    async def read_state(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
+    async def read_state[T](self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
         """Run `read` in a session with the device, and return its result; raises ConfigBlocked.
 
         After a transient error, it is retried for up to ten seconds, so it must not change the running configuration.
@@ -113,7 +112,7 @@ class DeviceAccess:
         """
         return await self._retry(partial(self.keeper.read, partial(self._run_in_session, read)), self._plan_retries())
 
-    async def read_as_neighbor(
+    async def read_as_neighbor[T](
         self, read: Callable[[ConfigSession], Awaitable[T]], *, is_urgent: bool, limit_s: float | None = None
     ) -> T:
         """Like `read_state`, but in a new session and without the device's lock, for the check of another device.
@@ -143,7 +142,9 @@ class DeviceAccess:
         except TimeoutError:
             raise ConfigBlocked(TransactionReason.UNREACHABLE.value, "timed out") from None
 
-    async def _run_in_session(self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory) -> T:
+    async def _run_in_session[T](
+        self, read: Callable[[ConfigSession], Awaitable[T]], client: NetconfSessionFactory
+    ) -> T:
         async with self.driver.connect(client, self.endpoint) as session:
             return await read(session)
 
@@ -154,7 +155,7 @@ class DeviceAccess:
         clock = self.deps.worker.clock
         return Retries(clock, clock.boot_s() + _STATE_RETRY_S, note_retry)
 
-    async def _retry(self, read: Callable[[], Awaitable[T]], retries: Retries) -> T:
+    async def _retry[T](self, read: Callable[[], Awaitable[T]], retries: Retries) -> T:
         async with self._report_errors():
             while True:
                 try:

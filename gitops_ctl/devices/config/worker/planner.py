@@ -5,7 +5,6 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
 from concurrent.futures import Executor
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 import msgspec
 
@@ -75,8 +74,6 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionDigests
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
-
-T = TypeVar("T")
 
 
 class InvalidSpec(Exception):
@@ -575,11 +572,11 @@ class ConfigPlanner:
         _require_within_limit(len(text))
         return text
 
-    async def _run(self, work: Callable[[], T]) -> T:
+    async def _run[T](self, work: Callable[[], T]) -> T:
         """Run work on the spec and the reads so far, in a thread unless they are small."""
         return await run_by_size(work, self._spec_bytes + self._largest_read_bytes, self._executor)
 
-    async def _run_in_thread(self, work: Callable[[], T]) -> T:
+    async def _run_in_thread[T](self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)
 
 

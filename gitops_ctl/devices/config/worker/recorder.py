@@ -320,7 +320,7 @@ class HistoryRecorder:
                 followed.start_read(self._worker.clock.wall())
                 running = await device.read(device.driver.select_all())
             entry = await self._store(device, followed, running, own, past_write)
-        except (ConfigBlocked, GitopsError, OSError):
+        except ConfigBlocked, GitopsError, OSError:
             # Drift is compared at once also while nothing can be stored.
             if not write and followed.users - own:
                 users = await self._mask_unrecorded(name, followed.users - own)

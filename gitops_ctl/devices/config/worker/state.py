@@ -1,7 +1,7 @@
 """What the worker remembers of one configuration between two reconciles. It is in memory only."""
 
 from dataclasses import dataclass, field
-from typing import Final, Generic, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 import msgspec
 
@@ -13,8 +13,6 @@ from gitops_ctl.devices.yang.plan.model import Change, HeldEntry
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.tables.branches import BranchCache
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
-
-T = TypeVar("T")
 
 RENDERED_BRANCHES: Final = BranchCache(16 * 2**20)
 """The rendered branches of all objects, packed. A change leaves most of them as they were.
@@ -55,7 +53,7 @@ class PlanSummary(msgspec.Struct, frozen=True, kw_only=True):
     overridden: tuple[str, ...] = ()
 
 
-class LastResult(Generic[T]):
+class LastResult[T]:
     """The last result of a pure function, with what identifies its inputs. Threads may share it."""
 
     __slots__ = ("_last",)

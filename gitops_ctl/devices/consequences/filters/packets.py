@@ -37,13 +37,13 @@ class PacketSet:
     def __bool__(self) -> bool:
         return self._root is not False
 
-    def __and__(self, other: "PacketSet") -> "PacketSet":
+    def __and__(self, other: PacketSet) -> PacketSet:
         return PacketSet(_combine(_in_both, self._root, other._root))
 
-    def __or__(self, other: "PacketSet") -> "PacketSet":
+    def __or__(self, other: PacketSet) -> PacketSet:
         return PacketSet(_combine(_in_either, self._root, other._root))
 
-    def __sub__(self, other: "PacketSet") -> "PacketSet":
+    def __sub__(self, other: PacketSet) -> PacketSet:
         return PacketSet(_combine(_in_first_only, self._root, other._root))
 
     def find_bounds(self) -> tuple[tuple[int, int], tuple[int, int]]:

@@ -15,7 +15,7 @@ from gitops_ctl.devices.consequences.routing.summary import format_address, pars
 class Borders:
     """What one state shows of other routers. After a change, what the state before it showed counts too."""
 
-    def __init__(self, segments: Segments, before: "Borders | None" = None) -> None:
+    def __init__(self, segments: Segments, before: Borders | None = None) -> None:
         self._segments = segments
         self._before = before
 

@@ -52,7 +52,7 @@ class Outcome:
     is_whole: bool = True
     doubt: str = ""
     drops: dict[tuple[object, ...], Drop] = field(default_factory=dict)
-    trips: list["Trip"] = field(default_factory=list)
+    trips: list[Trip] = field(default_factory=list)
 
     def add_drop(self, found: Drop, *, is_reply: bool = False) -> None:
         cause = found.cause

@@ -52,7 +52,7 @@ class Choice(NamedTuple):
 class RoutedNetwork:
     """One state of the network, with all that decides where it routes a packet."""
 
-    def __init__(self, network: Network, before: "RoutedNetwork | None" = None) -> None:
+    def __init__(self, network: Network, before: RoutedNetwork | None = None) -> None:
         self.network = network
         self._before = before
         self.segments: Segments = Segments(network, before.segments if before else None)
@@ -67,7 +67,7 @@ class RoutedNetwork:
     def tables(self) -> RouteTables:
         return RouteTables(self.segments, self.neighbors, self.borders, self.outside)
 
-    def find_paths(self, target: Target) -> "Paths":
+    def find_paths(self, target: Target) -> Paths:
         if target not in self._paths:
             self._paths[target] = Paths(self, target)
         return self._paths[target]

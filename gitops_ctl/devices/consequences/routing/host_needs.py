@@ -279,7 +279,7 @@ class HostNeeds:
         others = (_PAYLOAD & _BEGINNING) - build_packets(source=((self.subnet.first, self.subnet.last),))
         return all(item.inbound and apply_filter(item.inbound, others).passing for item in self.gateways)
 
-    def select_preferred(self) -> "HostNeeds":
+    def select_preferred(self) -> HostNeeds:
         """Return these hosts behind the one gateway with the highest priority. Without one, any may be active."""
         highest = max(item.features.priority for item in self.gateways)
         preferred = [item for item in self.gateways if item.features.priority == highest]

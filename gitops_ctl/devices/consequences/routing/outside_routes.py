@@ -42,7 +42,7 @@ class OutsideRoutes:
     """What the samples settle in one state. They were taken in the state `before` it, if it has one."""
 
     def __init__(
-        self, segments: Segments, neighbors: Neighbors, borders: Borders, before: "OutsideRoutes | None" = None
+        self, segments: Segments, neighbors: Neighbors, borders: Borders, before: OutsideRoutes | None = None
     ) -> None:
         self._segments = segments
         self._neighbors = neighbors

@@ -123,7 +123,7 @@ class Segments:
         faults: why each of their other interfaces is down.
     """
 
-    def __init__(self, network: Network, before: "Segments | None" = None) -> None:
+    def __init__(self, network: Network, before: Segments | None = None) -> None:
         self.network = network
         self.before = before
         self.devices = [name for name, switch in network.switches.items() if is_router(switch)]

@@ -48,7 +48,7 @@ class Prefix(NamedTuple):
     def has(self, address: int) -> bool:
         return (address ^ self.first) >> 32 - self.length == 0
 
-    def overlaps(self, other: "Prefix") -> bool:
+    def overlaps(self, other: Prefix) -> bool:
         return self.has(other.first) or other.has(self.first)
 
     def __str__(self) -> str:

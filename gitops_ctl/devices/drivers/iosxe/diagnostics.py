@@ -115,7 +115,7 @@ def _parse_show(words: Sequence[str]) -> DiagnosticCommand:
     matches = [
         entry
         for entry in allowed
-        if len(entry) <= len(words) and all(map(str.startswith, entry, map(str.lower, words)))
+        if len(entry) <= len(words) and all(map(str.startswith, entry, map(str.lower, words), strict=False))
     ]
 
     def rank(entry: list[str]) -> tuple[int, bool]:
@@ -203,7 +203,7 @@ def is_unanswered(output: str) -> bool:
     return output.rstrip().rpartition("\n")[2].startswith("Success rate is 0 percent")
 
 
-async def ping(session: "NetconfSession", target: PingTarget, clock: Clock) -> DeviceReading[list[HealthEntry]] | None:
+async def ping(session: NetconfSession, target: PingTarget, clock: Clock) -> DeviceReading[list[HealthEntry]] | None:
     """Ping `target` from the device with the live tools RPC, or return None if its release is older than 17.15.
 
     The release is read first, because a refusal does not tell whether the job has started.

@@ -39,7 +39,7 @@ class IosXrSession(NetconfConfigSession):
     """The confirmed commit of this session changed nothing, so no timer runs."""
 
     def __init__(
-        self, session: "NetconfSession", list_secrets: Callable[[], Iterable[str]] = tuple, clock: Clock | None = None
+        self, session: NetconfSession, list_secrets: Callable[[], Iterable[str]] = tuple, clock: Clock | None = None
     ) -> None:
         super().__init__(session, list_secrets)
         self._clock = clock or SystemClock()

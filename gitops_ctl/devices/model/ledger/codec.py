@@ -119,7 +119,7 @@ def _decode_fast(text: str, uid: str) -> Ledger | None:
             last_release_fence=_decode_fence(bytes(document.fence)) if bytes(document.fence) else None,
         )
         return ledger if len(text) <= MAX_LEDGER_BYTES and _serialize(ledger) == text else None
-    except (msgspec.DecodeError, ValueError, RecursionError, MalformedError):
+    except msgspec.DecodeError, ValueError, RecursionError, MalformedError:
         return None
 
 
@@ -188,7 +188,8 @@ def _parse_record(name: str, obj: JsonValue) -> Reservation:
     values: dict[str, Any] = {_ATTRIBUTES[field]: value for field, value in obj.items()}
     domains = tuple(sorted(obj["domains"].items()))
     groups = tuple(obj.get("riskGroups", ()))
-    return Reservation(**values | {"state": state, "domains": domains, "risk_groups": groups})
+    values.update(state=state, domains=domains, risk_groups=groups)
+    return Reservation(**values)
 
 
 def _check_fields(obj: Mapping[str, object], pointer: str) -> None:

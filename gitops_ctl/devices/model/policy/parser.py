@@ -1,7 +1,7 @@
 """Strict parser for the fleet policy."""
 
 from collections.abc import Callable, Iterable
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.api.cisco.fields import DEFAULT_MAX_TARGETS, MAX_TARGETS
 from gitops_ctl.core.name_formats import is_dns_label, is_printable, is_subdomain
@@ -23,8 +23,6 @@ DRAIN_MARGIN_S: Final = 120
 
 _PREFIXES: Final = (names.TOPOLOGY, names.OPERATIONS, names.DISTRIBUTION)
 _NEVER_PROJECTED: Final = (names.OPERATIONS, names.DISTRIBUTION)
-
-T = TypeVar("T", Protection, RiskGroup)
 
 
 def read_policy(text: str) -> FleetPolicy:
@@ -177,7 +175,7 @@ def _read_drain(reader: StrictReader) -> WorkloadDrain | None:
     return caps
 
 
-def _read_named_list(
+def _read_named_list[T: (Protection, RiskGroup)](
     reader: StrictReader,
     name: str,
     maximum: int,

@@ -200,7 +200,7 @@ class _DeviceContext:
         self,
         deps: TopologyDependencies,
         policy: FleetPolicy,
-        written: "PendingWrites",
+        written: PendingWrites,
         device: JsonObject,
         handoff: Condition | None,
         *,

@@ -63,7 +63,7 @@ class RowCase:
             for key, condition in self.conditions
         )
 
-    def merge(self, other: "RowCase") -> "RowCase | None":
+    def merge(self, other: RowCase) -> RowCase | None:
         """Return one case with the values of both, or None if they contradict each other."""
         for mine, theirs in ((self.values, other.values), (self.lists, other.lists)):
             if any(mine.get(key, value) != value for key, value in theirs.items()):

@@ -73,7 +73,7 @@ class ClusterReader:
     Secrets and the devices of other namespaces are skipped if reading them is forbidden.
     """
 
-    client: "KubeClient"
+    client: KubeClient
     namespace: str
     unseen: list[str] = field(default_factory=list)
 

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Mapping
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.core.codes import ErrorCode
@@ -30,7 +30,6 @@ from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, GIT_SOURCE, PROPOSAL, 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-T = TypeVar("T")
 _CONCURRENT_READS: Final = 8
 """Concurrent Pod list requests."""
 
@@ -42,7 +41,7 @@ class RolloutReader:
         unseen: descriptions of what could not be read; complete after `read`.
     """
 
-    def __init__(self, client: "KubeClient") -> None:
+    def __init__(self, client: KubeClient) -> None:
         self._client = client
         self._unseen: dict[str, None] = {}
         self._semaphore = asyncio.Semaphore(_CONCURRENT_READS)
@@ -206,7 +205,7 @@ class RolloutReader:
     async def _list(self, path: str) -> tuple[JsonObject, ...]:
         return tuple((await self._client.list_all(path)).items)
 
-    async def _if_allowed(self, what: str, request: Awaitable[T]) -> T | None:
+    async def _if_allowed[T](self, what: str, request: Awaitable[T]) -> T | None:
         """Await a read. Return None if it is forbidden, or if the kind or object does not exist.
 
         A forbidden read is noted in `unseen`, under the description `what`.

@@ -117,7 +117,7 @@ class FrozenRollout:
         """Targets by device UID."""
         return {target.device_uid: target for target in self.targets}
 
-    def with_control(self, control: RolloutControl) -> "FrozenRollout":
+    def with_control(self, control: RolloutControl) -> FrozenRollout:
         """Return a copy whose effective pause and cancel state is `control`. `live_control` stays that of the spec."""
         return replace(self, control=control)
 

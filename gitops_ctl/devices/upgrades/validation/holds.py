@@ -184,7 +184,7 @@ def _covers(live: object, desired: object) -> bool:
             _covers(live.get(name) if isinstance(live, dict) else None, value) for name, value in desired.items()
         )
     if isinstance(desired, list) and isinstance(live, list):
-        return len(live) == len(desired) and all(map(_covers, live, desired))
+        return len(live) == len(desired) and all(map(_covers, live, desired, strict=True))
     return live == desired or (live is None and desired in (None, [], ""))
 
 

@@ -18,7 +18,7 @@ _RESOURCES = {resource.gvk.kind: resource for resource in (UPGRADE, DEVICE, CONF
 
 
 async def fetch_rollouts(
-    client: "KubeClient", namespace: str, rollouts: Iterable[str], *, unread: list[HashCheck]
+    client: KubeClient, namespace: str, rollouts: Iterable[str], *, unread: list[HashCheck]
 ) -> tuple[list[JsonObject], list[JsonObject]]:
     """Read the named rollouts. Return them with their related objects, and separately the devices they do not target.
 
@@ -37,7 +37,7 @@ async def fetch_rollouts(
 
 
 async def _read_related(
-    client: "KubeClient", rollout: JsonObject, namespace: str, unread: list[HashCheck]
+    client: KubeClient, rollout: JsonObject, namespace: str, unread: list[HashCheck]
 ) -> list[JsonObject]:
     frozen = get_object(rollout, "status", "frozenPlan")
     policy = get_object(frozen, "policy")
@@ -54,7 +54,7 @@ async def _read_related(
     return [obj for obj in objects if obj is not None and _belongs_to_rollout(obj, uid)]
 
 
-async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread: list[HashCheck]) -> list[JsonObject]:
+async def _read_other_devices(client: KubeClient, rollout: JsonObject, unread: list[HashCheck]) -> list[JsonObject]:
     """Return the CiscoDevices that a rollout does not target, which its hash of risk group membership also covers.
 
     Returns none if the plan has no such hash. If listing is forbidden, that is appended to `unread`.
@@ -78,7 +78,7 @@ def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
 
 
 async def _read_object(
-    client: "KubeClient", kind: str, namespace: str, name: str, *, unread: list[HashCheck]
+    client: KubeClient, kind: str, namespace: str, name: str, *, unread: list[HashCheck]
 ) -> JsonObject | None:
     """Read one object, or return None if it is missing or forbidden. A forbidden one is also noted in `unread`."""
     try:

@@ -7,7 +7,7 @@ regardless, because the device has already started on it. Work that has not chan
 import asyncio
 from collections.abc import Coroutine
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.tasks import cancel_tasks
@@ -25,8 +25,6 @@ from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
 from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s
 from gitops_ctl.devices.upgrades.worker.model import UpgradeObservation
-
-T = TypeVar("T")
 
 
 async def observe_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservation:
@@ -101,7 +99,7 @@ async def watch_gate(ctx: StepContext, upgrade: Upgrade, *, until_closed: bool =
                 return
 
 
-async def run_while_allowed(
+async def run_while_allowed[T](
     ctx: StepContext, upgrade: Upgrade, coroutine: Coroutine[Any, Any, T], *, deadline: ProgressDeadline
 ) -> T:
     """Await work that does not change the device, and return its result. It is cancelled on either error below.

@@ -84,7 +84,7 @@ async def iter_verified_chunks(
     *,
     limiter: ByteRateLimiter,
     on_progress: Callable[[InstallProgress], None],
-) -> AsyncGenerator[bytes, None]:
+) -> AsyncGenerator[bytes]:
     """Yield an image for an upload, at the limiter's rate.
 
     The last chunk is held back unless the content has the expected digest, so a wrong file is never complete.

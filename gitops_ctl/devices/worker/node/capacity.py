@@ -57,7 +57,9 @@ def plan_offer(device: Device, node: JsonObject, inventory: AppInventory | None,
         )
     # The scheduler subtracts the requests of Pods itself, so only foreign applications reduce what is allocatable.
     own = [app.reserved for app in inventory.apps.values() if app.node == device.node_name]
-    usable = AppResources(*map(min, inventory.quota, map(sum, zip(inventory.available, *own, strict=True))))
+    usable = AppResources(
+        *map(min, inventory.quota, map(sum, zip(inventory.available, *own, strict=True)), strict=False)
+    )
     pods = get_int(device.spec, "maxPods", default=_DEFAULT_MAX_PODS)
     return NodeOffer(
         _format(inventory.quota, pods),

@@ -51,25 +51,25 @@ class DataNode:
     items: tuple[str, ...] = ()
     hidden: int = 0
     is_name: bool = False
-    members: dict[DataStep, "DataNode"] = field(default_factory=dict)
+    members: dict[DataStep, DataNode] = field(default_factory=dict)
 
     @property
     def is_value(self) -> bool:
         return self.kind in ("value", "values")
 
-    def walk(self) -> Iterator["DataNode"]:
+    def walk(self) -> Iterator[DataNode]:
         """Yield all nodes below this one."""
         for member in self.members.values():
             yield member
             yield from member.walk()
 
-    def find(self, key: DataKey) -> "DataNode | None":
+    def find(self, key: DataKey) -> DataNode | None:
         node: DataNode | None = self
         for step in key:
             node = node.members.get(step) if node else None
         return node
 
-    def find_by_pointer(self, pointer: str) -> "DataNode":
+    def find_by_pointer(self, pointer: str) -> DataNode:
         """Return the deepest node on the path of a JSON pointer, or this node if none of its members is on it."""
         for member in self.members.values():
             if f"{pointer}/".startswith(f"{member.pointer}/"):

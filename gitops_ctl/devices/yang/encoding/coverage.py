@@ -31,7 +31,7 @@ class ConfigLine(NamedTuple):
     section: tuple[str, ...] = ()
     words: tuple[str, ...] = ()
 
-    def extend(self, word: str, *values: str) -> "ConfigLine":
+    def extend(self, word: str, *values: str) -> ConfigLine:
         """Add the name of a node, and its value or keys."""
         # The model often repeats a word: `secret/secret`, `vlan/vlan`.
         if self.words[-1:] == (word,):
@@ -58,7 +58,7 @@ class ImportCoverage:
     text_only: tuple[LinePath, ...] = ()
     hidden_facts: str = ""
 
-    def add_text_only(self, paths: Sequence[LinePath]) -> "ImportCoverage":
+    def add_text_only(self, paths: Sequence[LinePath]) -> ImportCoverage:
         return replace(self, leaves=self.leaves + len(paths), text_only=tuple(paths))
 
     @property

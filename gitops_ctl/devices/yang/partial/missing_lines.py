@@ -35,7 +35,7 @@ class MissingLine(NamedTuple):
         """The value, or else the keyword. One of two nodes for a line can have the keyword as its value."""
         return self.value or self.steps[-1].removesuffix("-config")
 
-    def is_among(self, others: "set[MissingLine]") -> bool:
+    def is_among(self, others: set[MissingLine]) -> bool:
         """Return True if another device has this line too. The history has no secrets, so any value matches one."""
         return self in others or (has_masked(self.value) and any(other.steps == self.steps for other in others))
 

@@ -125,7 +125,7 @@ def _score_entries_of_one_list(sent: DifferingNode, shown: DifferingNode, *, acc
     shared_keys = sent.keys & shown.keys
     content = sent.values - sent.keys
     is_renamed = bool(content) and content == shown.values - shown.keys
-    is_respelled = accept_weak and all(map(is_other_spelling, sent.node.keys, shown.node.keys))
+    is_respelled = accept_weak and all(map(is_other_spelling, sent.node.keys, shown.node.keys, strict=False))
     if not (shared_keys or is_renamed or is_respelled):
         return 0
 

@@ -147,7 +147,7 @@ class EditNode:
     operation: Literal["merge", "replace", "remove"]
     desired: ConfigNode | None
     observed: ConfigNode | None
-    children: list["EditNode"] = field(default_factory=list)
+    children: list[EditNode] = field(default_factory=list)
     displaced: tuple[ConfigNode, ...] = ()
     move_last: bool = False
 

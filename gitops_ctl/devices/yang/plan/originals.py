@@ -46,7 +46,7 @@ class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
     name: str
     keys: tuple[str, ...] = ()
     value: str = ""
-    children: tuple["SavedNode", ...] = ()
+    children: tuple[SavedNode, ...] = ()
     atomic: bool = False
     secret: bool = False
     unmapped: dict[str, list[bytes]] | None = None

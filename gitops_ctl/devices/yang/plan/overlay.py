@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from copy import copy
-from typing import Final, Generic, TypeAlias, TypeVar
+from typing import Final, TypeAlias
 
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_record
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
@@ -14,8 +14,6 @@ Trail: TypeAlias = tuple[ConfigNode, ...]
 
 HIDDEN_KEYS: Final = "\t"
 """In a stored path, it says that a fingerprint follows in place of the keys."""
-Root = TypeVar("Root", bound=ConfigNode)
-Node = TypeVar("Node", bound=ConfigNode)
 
 
 class UnmappedNode(ConfigNode):
@@ -104,7 +102,7 @@ def find_entry(trail: Trail) -> tuple[NodeId, ...]:
     return tuple(node.node_id for node in trail[:depth])
 
 
-class TreeOverlay(Generic[Root]):
+class TreeOverlay[Root: ConfigNode]:
     """Edits a configuration tree copy-on-write. `root` is the result; only nodes on the way to a change are copied."""
 
     def __init__(self, root: Root) -> None:
@@ -145,7 +143,7 @@ class TreeOverlay(Generic[Root]):
     def remove(self, trail: Trail) -> None:
         self.open(trail[:-1]).children.pop(trail[-1].node_id, None)
 
-    def _copy(self, node: Node) -> Node:
+    def _copy[Node: ConfigNode](self, node: Node) -> Node:
         if node not in self._copies:
             node = copy(node)
             node.children = dict(node.children)

@@ -122,7 +122,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         left: in the root only: the values that were restored, and so stay on the device; see `plan.left_values`.
     """
 
-    children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
+    children: dict[str, Ownership] = msgspec.field(default_factory=dict, name="c")
     key: str = msgspec.field(default="", name="k")
     keep: bool = msgspec.field(default=False, name="p")
     atomic: bool = msgspec.field(default=False, name="a")
@@ -139,7 +139,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     whole: bool = msgspec.field(default=False, name="w")
     removals: tuple[str, ...] = msgspec.field(default=(), name="m")
     lists: dict[str, ListRecord] = msgspec.field(default_factory=dict, name="l")
-    claims: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="u")
+    claims: dict[str, Ownership] = msgspec.field(default_factory=dict, name="u")
     left: tuple[tuple[str, str], ...] = msgspec.field(default=(), name="b")
 
 

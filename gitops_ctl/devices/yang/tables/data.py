@@ -71,7 +71,7 @@ class DataMapping:
 
     pointer: str
     shape: Shape
-    items: dict[str, "Data"] = field(default_factory=dict)
+    items: dict[str, Data] = field(default_factory=dict)
     used: bool = False
     reported: bool = False
     unavailable: str = ""

@@ -59,7 +59,7 @@ class RepeatedValidator:
         known = self._known.setdefault(tuple(structure), {})
         for targets, accepted in tuple(known.items()):
             example = accepted.get(_select_examined(values, targets))
-            if example is not None and all(map(_is_valid_copy, values, example[0], targets)):
+            if example is not None and all(map(_is_valid_copy, values, example[0], targets, strict=False)):
                 return list(example[1])
         self._size += 1 + len(values)
         if self._size > self._limit:

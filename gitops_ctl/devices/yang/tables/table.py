@@ -84,7 +84,7 @@ class TableGroup:
     path: PathTemplate
     when: tuple[TableCondition, ...]
     each: bool
-    children: Mapping[str, tuple["TableRow | TableGroup", ...]]
+    children: Mapping[str, tuple[TableRow | TableGroup, ...]]
     also: tuple[TableRow, ...]
     atomic: bool
     permanent: tuple[TableCondition, ...] | None
@@ -105,7 +105,7 @@ class Shape:
     """
 
     kinds: set[DataKind] = field(default_factory=set)
-    children: dict[str, "Shape"] = field(default_factory=dict)
+    children: dict[str, Shape] = field(default_factory=dict)
     choices: dict[str, None] = field(default_factory=dict)
     is_open: bool = False
     is_own: bool = False
@@ -119,7 +119,7 @@ class Shape:
         """Return False if the key has a closed set of choices and `text` is not among them, else True."""
         return self.is_open or not self.choices or text in self.choices
 
-    def declare(self, key: str) -> "Shape":
+    def declare(self, key: str) -> Shape:
         return self.children.setdefault(key, Shape())
 
 

@@ -346,7 +346,7 @@ class Cached(Expression):
 
     def compute(self, scope: Scope) -> Any:
         inputs = [scope.variables.get(name, self) for name in self.names]
-        if self.last is None or not all(map(operator.is_, inputs, self.last[0])):
+        if self.last is None or not all(map(operator.is_, inputs, self.last[0], strict=False)):
             self.last = inputs, self.expression.evaluate(scope)
         return self.last[1]
 
@@ -373,8 +373,8 @@ class IfDirective:
     """`%{ if }`, with or without `%{ else }`."""
 
     condition: Expression
-    if_true: "list[Part]"
-    if_false: "list[Part]"
+    if_true: list[Part]
+    if_false: list[Part]
 
 
 @dataclass(slots=True)
@@ -382,7 +382,7 @@ class ForDirective:
     """`%{ for }`."""
 
     loop: Loop
-    body: "list[Part]"
+    body: list[Part]
 
 
 Part: TypeAlias = Text | Interpolation | IfDirective | ForDirective

@@ -46,7 +46,7 @@ class Block:
     labels: list[str]
     offset: int
     attributes: dict[str, Expression] = field(default_factory=dict)
-    blocks: "list[Block]" = field(default_factory=list)
+    blocks: list[Block] = field(default_factory=list)
 
 
 class ParsedTemplate(NamedTuple):

@@ -187,7 +187,7 @@ class MergedCommits:
                 merged.commented = merged.delivery
                 merged.comment_due_s = now_s + writer.deps.intervals.comment_s
                 return
-        except (TokenRejected, TransientError, LeadershipLost):
+        except TokenRejected, TransientError, LeadershipLost:
             raise
         except GitopsError as error:
             log.warning("pull request not updated", source=str(self._key), commit=commit, error=format_error(error))

@@ -307,7 +307,7 @@ class PullRequestPublisher:
         """Return the reviews of a pull request. Those that the forge refuses to show count as not given."""
         try:
             return convert_reviews(await self._adapter.list_reviews(pr))
-        except (TokenRejected, TransientError):
+        except TokenRejected, TransientError:
             raise
         except GitopsError as error:
             source = str(self._revision.source)
@@ -358,7 +358,7 @@ class PullRequestPublisher:
         try:
             await self._post_status(pr, pull)
             await self._post_comment(pr, pull)
-        except (TokenRejected, TransientError):
+        except TokenRejected, TransientError:
             raise
         except GitopsError as error:
             later_s = self._now_s() + self._deps.intervals.denied_s

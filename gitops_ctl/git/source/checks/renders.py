@@ -80,7 +80,7 @@ class _RenderingSyncs:
         self._inputs |= inputs.files
         return f"{key} {declared.document.digest}"
 
-    def render_changed(self, other: "_RenderingSyncs") -> dict[tuple[str, str], SyncOutput]:
+    def render_changed(self, other: _RenderingSyncs) -> dict[tuple[str, str], SyncOutput]:
         return {
             name: render_declared(item, self._tree, renderer=self._renderer, remotes=self._remotes)
             for name, item in self._syncs.items()

@@ -134,7 +134,7 @@ def serve(arguments: list[str], *, prepare: Callable[[str], None]) -> None:
         with pause_gc():
             report = check_pull(request)
             gc.freeze()  # the process ends now, so collecting its objects would only take time
-    except (MemoryError, RecursionError):
+    except MemoryError, RecursionError:
         report = build_error_report(_limit_error("at its memory limit", request))
     sys.stdout.buffer.write(encode_report(report))
     sys.stdout.buffer.flush()

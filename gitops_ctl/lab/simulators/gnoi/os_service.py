@@ -148,7 +148,7 @@ class _InstallStream:
             raise RefusedError("INSTALL_RUN_PACKAGE", "this package is already running")
         await self._finish(fields["version"], failing=bool(fields.get("fail_activation")), size=self._received.size)
 
-    async def _receive(self, reading: "asyncio.Future[Any]") -> bool:
+    async def _receive(self, reading: asyncio.Future[Any]) -> bool:
         """Receive the package until `transfer_end`, and report progress. Return False if a fault ended the stream.
 
         `reading` is the pending read of the first message.

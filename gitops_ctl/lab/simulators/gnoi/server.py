@@ -59,7 +59,7 @@ class GnoiServer:
         self._lock = asyncio.Lock()
         self._task: asyncio.Task[None] | None = None
 
-    async def __aenter__(self) -> "GnoiServer":
+    async def __aenter__(self) -> GnoiServer:
         with self.file.change() as device:
             device.update(switch.add_gnoi_state(device))
         if self.system is not None:

@@ -54,7 +54,7 @@ class IosState:
     lost_addresses: tuple[_Address, ...] = ()
     without_spanning_tree: frozenset[int] = frozenset()
 
-    def enter(self, old: Tree, new: Tree) -> "IosState":
+    def enter(self, old: Tree, new: Tree) -> IosState:
         """Return the side effects that are in force after the configuration changes from `old` to `new`."""
         # Issue 183 and https://github.com/annetutil/annet/issues/229. A new address is entered after the VRF.
         addresses = [

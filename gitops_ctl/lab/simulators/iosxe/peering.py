@@ -17,7 +17,7 @@ _DEFAULT_WEIGHTS: Final = {"K1": "1", "K2": "0", "K3": "1", "K4": "0", "K5": "0"
 class CabledSwitch(Protocol):
     """A switch, with the switch and the port at the far end of each of its cabled ports."""
 
-    far_ends: dict[str, tuple["CabledSwitch", str]]
+    far_ends: dict[str, tuple[CabledSwitch, str]]
 
     def peek_running(self) -> Tree: ...
 

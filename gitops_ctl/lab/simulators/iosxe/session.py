@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Final
+from typing import Any, Final
 from xml.sax.saxutils import escape
 
 from lxml import etree
@@ -81,7 +81,8 @@ class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
         subtree = request.find(f"{BASE}filter")
         roots = None if subtree is None else {etree.QName(element).localname for element in subtree}
         now = self._device.clock.wall().timestamp()
-        device = self._device.observe() | {"runningConfig": datastores.show_ios(), "startupConfig": datastores.startup}
+        device: dict[str, Any] = {**self._device.observe(), "runningConfig": datastores.show_ios()}
+        device["startupConfig"] = datastores.startup
         device["pings"] = [job | {"ageS": now - job["at"]} for job in device.get("pings", ())]
         trees = apply_filter(models.build_operational_data(device, now=now, roots=roots), subtree)
         state = "".join(etree.tostring(tree, encoding="unicode") for tree in trees)

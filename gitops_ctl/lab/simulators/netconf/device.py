@@ -8,13 +8,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Generic, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.lab.simulators.netconf.datastores import Datastores
 from gitops_ctl.lab.simulators.netconf.tree import Tree
-
-D = TypeVar("D", bound=Datastores)
 
 
 @dataclass(slots=True)
@@ -53,7 +51,7 @@ class Network(Protocol):
         """Return the entries, such as `bgp` or `cdp`, that override those of the device's operational state."""
 
 
-class SimulatedDevice(ABC, Generic[D]):
+class SimulatedDevice[D: Datastores](ABC):
     """The base class of the simulated switch and router: datastores, NETCONF sessions, operational state and faults.
 
     Its methods may be called from any thread. The rollback timer is checked against `clock` on access, and needs no

@@ -3,7 +3,7 @@
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from typing import Any, Final, Generic, TypeVar
+from typing import Any, Final
 from xml.sax.saxutils import escape, quoteattr
 
 from lxml import etree
@@ -11,7 +11,8 @@ from lxml import etree
 from gitops_ctl.devices.access.netconf.editor import MONITORING
 from gitops_ctl.devices.access.netconf.exchanges import SIMULATOR_CAPABILITY
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_xml
-from gitops_ctl.lab.simulators.netconf.device import D, Fault, SimulatedDevice
+from gitops_ctl.lab.simulators.netconf.datastores import Datastores
+from gitops_ctl.lab.simulators.netconf.device import Fault, SimulatedDevice
 from gitops_ctl.lab.simulators.netconf.errors import RpcFailure
 from gitops_ctl.lab.simulators.netconf.framing import Wire
 from gitops_ctl.lab.simulators.netconf.tree import NETCONF, Tree
@@ -19,10 +20,8 @@ from gitops_ctl.lab.simulators.netconf.tree import NETCONF, Tree
 OK: Final = "<ok/>"
 _BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
 
-T = TypeVar("T", bound=SimulatedDevice[Any])
 
-
-class DeviceSession(ABC, Generic[T, D]):
+class DeviceSession[T: SimulatedDevice[Any], D: Datastores](ABC):
     """The base class of one client's NETCONF session with a simulated device. It handles the standard RPCs.
 
     `disconnect` closes the client's connection.

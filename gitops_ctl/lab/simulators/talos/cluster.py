@@ -39,7 +39,7 @@ class TargetApiClient:
         self._session: aiohttp.ClientSession | None = None
         self._server = ""
 
-    async def __aenter__(self) -> "TargetApiClient":
+    async def __aenter__(self) -> TargetApiClient:
         obj = load_one(self._path.read_text())
         cluster = obj["clusters"][0]["cluster"]
         user = obj["users"][0]["user"]

@@ -34,7 +34,7 @@ async def run_manifest_controller(machine: SimulatedMachine, kubeconfig: Path) -
         try:
             async with TargetApiClient(kubeconfig) as cluster:
                 await apply_manifests(cluster, [item for items in manifests.values() for item in items])
-        except (ClusterError, aiohttp.ClientError, OSError, TimeoutError):
+        except ClusterError, aiohttp.ClientError, OSError, TimeoutError:
             if (task := asyncio.current_task()) is not None and task.cancelling():
                 raise asyncio.CancelledError from None  # the final inventory write masked the cancellation
             await asyncio.sleep(_RETRY_S)

@@ -31,7 +31,7 @@ class StateFile:
     etcd_members: list[str] = field(default_factory=list)
 
     @classmethod
-    def load(cls, path: Path) -> "StateFile":
+    def load(cls, path: Path) -> StateFile:
         obj = json.loads(path.read_text())
         return cls(
             path=path,

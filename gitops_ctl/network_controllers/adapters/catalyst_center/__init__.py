@@ -25,7 +25,7 @@ _APPLIED: Final = (
 )
 
 
-def _create_adapter() -> "Adapter":
+def _create_adapter() -> Adapter:
     from gitops_ctl.network_controllers.adapters.catalyst_center.adapter import CatalystCenterAdapter  # noqa: PLC0415
 
     return CatalystCenterAdapter()

@@ -239,7 +239,7 @@ class MemberType(Handler):
     id_member: str = "id"
 
     def declare(self, found: Declarations, owner: str, member: str, pointer: str) -> None:
-        needs = tuple(map(Key, self.reads, (owner, member)))
+        needs = tuple(map(Key, self.reads, (owner, member), strict=False))
         found.add(Entry(build_key(self.name, owner, member), pointer, EMPTY, needs))
 
     async def observe(self, reading: ControllerReading) -> None:

@@ -36,7 +36,7 @@ class AttributeRow:
     id_of: str = ""
     name_of: str = ""
     spellings: Mapping[str, str] = field(default_factory=dict)
-    items: "Rows" = field(default_factory=dict)
+    items: Rows = field(default_factory=dict)
     is_open: bool = False
     facts: ProviderAttribute = field(default_factory=ProviderAttribute)
 

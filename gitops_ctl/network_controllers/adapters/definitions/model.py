@@ -52,7 +52,7 @@ class ProviderAttribute(msgspec.Struct, frozen=True, omit_defaults=True):
     put_path: str | None = None
     reply_paths: tuple[str, ...] = ()
     element: ValueType | None = None
-    attributes: tuple["ProviderAttribute", ...] = ()
+    attributes: tuple[ProviderAttribute, ...] = ()
     constant: Any = None
     default: Any = None
     when: tuple[tuple[AttributeCondition, ...], ...] = ()

@@ -21,7 +21,7 @@ _LIST_WRAPPER: Final = ("vipObjectType", "vipType", "vipPrimaryKey")
 class _KnownMember:
     """A member that attributes describe: a value, a list whose items have `item_attributes`, or a parent of others."""
 
-    children: dict[str, "_KnownMember"] = field(default_factory=dict)
+    children: dict[str, _KnownMember] = field(default_factory=dict)
     item_attributes: list[ProviderAttribute] = field(default_factory=list)
     is_value: bool = False
 

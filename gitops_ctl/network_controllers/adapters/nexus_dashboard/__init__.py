@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from gitops_ctl.network_controllers.adapters.base import Adapter
 
 
-def _create_adapter() -> "Adapter":
+def _create_adapter() -> Adapter:
     from gitops_ctl.network_controllers.adapters.nexus_dashboard.adapter import (  # noqa: PLC0415 - the manager never loads it
         NexusDashboardAdapter,
     )

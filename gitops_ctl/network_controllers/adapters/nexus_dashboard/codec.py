@@ -94,7 +94,7 @@ def decode_table(members: Members, table: SettingTable, declared: Members) -> Va
             if not items and not _is_active(members, row.when):
                 values[name] = wanted
             else:
-                shapes = [*wanted, *[{}] * len(items)]
+                shapes: list[Any] = [*wanted, *[{}] * len(items)]
                 values[name] = [decode_table(item, row.columns, shapes[index]) for index, item in enumerate(items)]
         elif row is not None:
             values[name] = decode_table(members, row, wanted)

@@ -24,7 +24,7 @@ _SECTIONS: Final = (
 )
 
 
-def _create_adapter() -> "Adapter":
+def _create_adapter() -> Adapter:
     from gitops_ctl.network_controllers.adapters.sdwan.adapter import SdwanAdapter  # noqa: PLC0415 - the manager never loads it
 
     return SdwanAdapter()

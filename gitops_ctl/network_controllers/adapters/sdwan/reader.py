@@ -32,7 +32,7 @@ class VariableNames:
     required: set[str] = field(default_factory=set)
     secret: set[str] = field(default_factory=set)
 
-    def include(self, other: "VariableNames") -> None:
+    def include(self, other: VariableNames) -> None:
         self.used |= other.used
         self.required |= other.required
         self.secret |= other.secret

@@ -105,7 +105,7 @@ class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
         """True if it counts as failed, although the controller may still be carrying it out."""
         return self.is_timed_out or (self.is_refused and self.phase == "Failed" and not self.is_skipped)
 
-    def fail(self, message: str, now_s: float) -> "OperationAttempt":
+    def fail(self, message: str, now_s: float) -> OperationAttempt:
         return msgspec.structs.replace(self, phase="Failed", message=message, ended_s=now_s, failures=self.failures + 1)
 
 

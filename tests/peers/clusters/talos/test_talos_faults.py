@@ -3,7 +3,6 @@
 import subprocess
 import sys
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 import grpc
 import pytest
@@ -33,7 +32,6 @@ __all__ = ["control_plane_machine", "one_control_plane", "one_worker", "worker_m
 
 BASE = machine_config(form="document", image=IMAGE)
 WANTED = set_kube_proxy_mode(BASE, mode="replaced", contract="v1.14", role="controlplane")
-T = TypeVar("T")
 APPLY = "/machine.MachineService/ApplyConfiguration"
 GET = "/cosi.resource.State/Get"
 
@@ -51,7 +49,7 @@ async def applied(harness: MachineHarness, **members: object) -> machine_pb2.App
     return only
 
 
-async def once_reachable(ask: Callable[[], Awaitable[T]]) -> T:
+async def once_reachable[T](ask: Callable[[], Awaitable[T]]) -> T:
     """Retry until the machine is reachable, because a call right after a lost connection may still use it."""
 
     async def try_once() -> T | MachineUnreachable:

@@ -127,7 +127,7 @@ class Watch:
     _seen: set[str] = field(default_factory=set)
     _end: threading.Event = field(default_factory=threading.Event)
 
-    def __enter__(self) -> "Watch":
+    def __enter__(self) -> Watch:
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
         return self

@@ -133,7 +133,7 @@ class PlanHarness:
                 return
         raise AssertionError(f"no rest: {self.operation.get('status')}")
 
-    def start_machines(self) -> "PlanHarness":
+    def start_machines(self) -> PlanHarness:
         """The CNI is changed, and the first machine is asked for."""
         self.live.change_cni("true")
         self.rest()

@@ -259,7 +259,7 @@ class TargetHarness:
             spec = {"clusterRef": {"name": CLUSTER}, "address": machine.address, "role": machine.role}
             await self._make("talosmachines", "TalosMachine", name, spec)
 
-    async def clean(self, peers: "Peers") -> None:
+    async def clean(self, peers: Peers) -> None:
         """Machines as they were installed with kube-proxy, Cilium beside it, and no inventory of an earlier test.
 
         kube-proxy is recreated unless it is unchanged since the machines created it for an earlier test.

@@ -260,7 +260,7 @@ class WorkerHarness:
     machines: dict[str, FakeMachine] = field(default_factory=dict)
     is_stopping: bool = False
 
-    async def __aenter__(self) -> "WorkerHarness":
+    async def __aenter__(self) -> WorkerHarness:
         self._stack = AsyncExitStack()
         self.own_api, snapshot = _server_with_our_kinds()
         self.own_api.restore(snapshot)

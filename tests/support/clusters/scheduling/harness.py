@@ -101,7 +101,7 @@ class SchedulingHarness:
         self._client: KubeClient | None = None
 
     @contextlib.asynccontextmanager
-    async def living(self) -> AsyncIterator["SchedulingHarness"]:
+    async def living(self) -> AsyncIterator[SchedulingHarness]:
         """With Kueue and NFD at work; whatever runs at the end is stopped."""
         self.admin = direct_client(self.api, component="admin", clock=self.clock)
         async with self.admin:

@@ -110,7 +110,7 @@ class Inventory:
                 await writer.drain()
             else:
                 await self.next(writer)
-        except (OSError, asyncio.IncompleteReadError):
+        except OSError, asyncio.IncompleteReadError:
             pass
         finally:
             writer.close()

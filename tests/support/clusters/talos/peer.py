@@ -34,7 +34,7 @@ class TalosPeer:
         self._log = directory / f"{name}.log"
         self._process: Forked | None = None
 
-    def __enter__(self) -> "TalosPeer":
+    def __enter__(self) -> TalosPeer:
         self.start()
         return self
 
@@ -105,7 +105,7 @@ class TalosPeer:
         """False: connections are refused."""
         self._order("listen", on=on)
 
-    def forward(self, node: str, *, to: "TalosPeer", talosconfig: bytes) -> None:
+    def forward(self, node: str, *, to: TalosPeer, talosconfig: bytes) -> None:
         """Calls that name `node` go on to another machine."""
         self._order("forward", node=node, address=to.address, talosconfig=talosconfig.decode())
 

@@ -55,7 +55,7 @@ class TalosPki:
         roles: tuple[str, ...] = ("os:admin",),
         usages: tuple[ObjectIdentifier, ...] = CLIENT_ONLY,
         expired: bool = False,
-        trusting: "TalosPki | None" = None,
+        trusting: TalosPki | None = None,
     ) -> bytes:
         """A talosconfig with a fresh client certificate; `trusting` is the authority that it names, when another one than this."""
         key = self._new_key()

@@ -24,11 +24,11 @@ class BareRemote:
         self.person.git("remote", "add", "origin", f"../{self.path.name}")
 
     @staticmethod
-    def holding(directory: Path, files: Mapping[str, str], *, signer: Signer | None = None) -> "BareRemote":
+    def holding(directory: Path, files: Mapping[str, str], *, signer: Signer | None = None) -> BareRemote:
         """With one commit of these files on main; made once in a process, and copied."""
         return _holding(tuple(files.items()), signer).copy(directory)
 
-    def copy(self, directory: Path) -> "BareRemote":
+    def copy(self, directory: Path) -> BareRemote:
         """The same server and the same clone in another directory."""
         other = copy.deepcopy(self)
         other.path = shutil.copytree(self.path, directory / self.path.name, copy_function=shutil.copyfile)

@@ -4,7 +4,6 @@ import multiprocessing
 import os
 from collections.abc import Awaitable
 from pathlib import Path
-from typing import TypeVar
 
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.repository.remote import fetch_child
@@ -13,7 +12,6 @@ from gitops_ctl.core.repository.remote.transport import FETCH_MODULE
 from tests.support.runner.forks import FORKS
 
 WAIT_S = 20.0
-Value = TypeVar("Value")
 
 
 def fetch_processes(parent: int | None = None) -> list[int]:

@@ -55,8 +55,8 @@ class SshKey:
             return Path(scratch, "data.sig").read_bytes()
 
     def certify(
-        self, authority: "SshKey", *, principals: tuple[str, ...], validity: str = "always:forever", serial: int = 1
-    ) -> "SshKey":
+        self, authority: SshKey, *, principals: tuple[str, ...], validity: str = "always:forever", serial: int = 1
+    ) -> SshKey:
         """The same key with a user certificate by `authority`; sign with the returned one to use the certificate.
 
         Args:

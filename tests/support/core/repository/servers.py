@@ -158,7 +158,7 @@ class HttpsGitServer:
                 return fault
         return None
 
-    def __enter__(self) -> "HttpsGitServer":
+    def __enter__(self) -> HttpsGitServer:
         self._thread.start()
         return self
 
@@ -354,7 +354,7 @@ class SshGitServer:
     def _authorized(self) -> Path:
         return self.directory / "authorized_keys"
 
-    def __enter__(self) -> "SshGitServer":
+    def __enter__(self) -> SshGitServer:
         program = shutil.which("sshd") or "/usr/sbin/sshd"
         if os.getuid() == 0:
             Path("/run/sshd").mkdir(mode=0o755, exist_ok=True)

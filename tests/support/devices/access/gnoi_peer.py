@@ -99,7 +99,7 @@ class SwitchProcess:
         self._admin = admin
         self._process: subprocess.Popen[bytes] | None = None
 
-    def __enter__(self) -> "SwitchProcess":
+    def __enter__(self) -> SwitchProcess:
         self.start()
         return self
 

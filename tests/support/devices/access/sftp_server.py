@@ -12,7 +12,7 @@ KEY = paramiko.ECDSAKey.generate()
 
 
 class _Login(paramiko.ServerInterface):
-    def __init__(self, owner: "SftpServer") -> None:
+    def __init__(self, owner: SftpServer) -> None:
         self._owner = owner
 
     def get_allowed_auths(self, username: str) -> str:
@@ -45,7 +45,7 @@ class _Login(paramiko.ServerInterface):
 
 
 class _Files(paramiko.SFTPServerInterface):
-    def __init__(self, server: paramiko.ServerInterface, owner: "SftpServer") -> None:
+    def __init__(self, server: paramiko.ServerInterface, owner: SftpServer) -> None:
         super().__init__(server)
         self._owner = owner
 
@@ -56,7 +56,7 @@ class _Files(paramiko.SFTPServerInterface):
 
 
 class _File(SFTPHandle):
-    def __init__(self, content: bytes, owner: "SftpServer") -> None:
+    def __init__(self, content: bytes, owner: SftpServer) -> None:
         super().__init__()
         self._content = content
         self._owner = owner

@@ -76,7 +76,7 @@ class SwitchSettings:
     gateways: dict[int, str] = field(default_factory=dict)
     shut_gateways: set[int] = field(default_factory=set)
 
-    def replace_port(self, name: str, **changes: Any) -> "SwitchSettings":
+    def replace_port(self, name: str, **changes: Any) -> SwitchSettings:
         return replace(self, ports=self.ports | {name: replace(self.ports[name], **changes)})
 
     def list_values(self) -> dict[tuple[Any, ...], Any]:
@@ -248,7 +248,7 @@ def _build_rule_xml(number: int, action: str, network: str, wildcard: str) -> st
 class _Cabling:
     """Gives one simulated switch the ports and CDP neighbors that follow from the campus."""
 
-    def __init__(self, network: "CampusNetwork", name: str) -> None:
+    def __init__(self, network: CampusNetwork, name: str) -> None:
         self._network = network
         self._name = name
 

@@ -76,7 +76,7 @@ class DeviceHarness:
         self._client: KubeClient | None = None
 
     @contextlib.asynccontextmanager
-    async def living(self) -> AsyncIterator["DeviceHarness"]:
+    async def living(self) -> AsyncIterator[DeviceHarness]:
         """With workers at work; whatever runs at the end is stopped."""
         self.admin = direct_client(self.api, component="admin", clock=self.clock)
         async with self.admin, direct_client(self.api, component="worker", clock=self.clock) as client:

@@ -297,7 +297,7 @@ class AdmissionHarness:
         return client
 
     @asynccontextmanager
-    async def held_back(self, write: int) -> AsyncIterator["HeldBack"]:
+    async def held_back(self, write: int) -> AsyncIterator[HeldBack]:
         """The next client stops before its write of that number until the test lets it go."""
         self._held = HeldBack(write)
         yield self._held

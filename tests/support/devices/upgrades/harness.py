@@ -85,7 +85,7 @@ class RolloutHarness(DeviceHarness):
         self._rolling: asyncio.Task[None] | None = None
 
     @contextlib.asynccontextmanager
-    async def living(self) -> AsyncIterator["RolloutHarness"]:
+    async def living(self) -> AsyncIterator[RolloutHarness]:
         async with super().living(), direct_client(self.api, component="leaf-worker", clock=self.clock) as client:
             self.upgrade_workers = FakeUpgradeWorkers(client, namespace=NAMESPACE)
             working = asyncio.create_task(self.upgrade_workers.run())

@@ -9,7 +9,6 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from typing import TypeVar
 
 from gitops_ctl.git.forge.comments import CLOSE_MARKER, add_marker
 from gitops_ctl.git.forge.errors import Conflict, ForbiddenOrMissing, HeadMissing, PullRequestExists
@@ -30,7 +29,6 @@ from tests.support.core.repository.bare_remote import BareRemote
 BOT = ForgeAccount("bot", 1)
 PERSON = ForgeAccount("change-approver", 2)
 START = datetime(2026, 11, 30, 8, tzinfo=UTC)
-Value = TypeVar("Value")
 
 
 class FakeForge:
@@ -187,7 +185,7 @@ class FakeForge:
 
     # -- inside ------------------------------------------------------------------------------------------------------
 
-    async def _call(self, name: str, work: Callable[[], Value]) -> Value:
+    async def _call[Value](self, name: str, work: Callable[[], Value]) -> Value:
         self.calls[name] += 1
         self.point(name, "before")
         result = work()

@@ -27,7 +27,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -40,7 +40,6 @@ from tests.support.runner.needs import prefers_newest
 from tests.support.waiting import block_until
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
-Result = TypeVar("Result")
 _NO_COMMIT = "0" * 40
 
 
@@ -64,7 +63,7 @@ class GiteaHandle:
         pid: of its process.
     """
 
-    def __init__(self, server: GiteaServer, loop: "_Loop") -> None:
+    def __init__(self, server: GiteaServer, loop: _Loop) -> None:
         self._server = server
         self._loop = loop
         directory = server.directory
@@ -122,7 +121,7 @@ class GiteaHandle:
         output = self._send("POST", path=f"/internal/hook/post-receive/{project}", tree=tree, headers=headers)
         assert output.status == 200, output
 
-    def create_repo(self, name: str = "", *, like: Path | None = None) -> "GiteaRepo":
+    def create_repo(self, name: str = "", *, like: Path | None = None) -> GiteaRepo:
         """A public repository in which the bot and the reviewers may write: a copy of `like`, else one commit on main."""
         repo = GiteaRepo(self, OWNER, name or f"fabric-{secrets.token_hex(4)}")
         self.git("clone", "--quiet", "--bare", "--template=", str(like or self._first), str(repo.on_disk))
@@ -319,7 +318,7 @@ class _Loop:
         self._thread = threading.Thread(target=self._loop.run_forever, daemon=True, name="gitea")
         self._thread.start()
 
-    def run(self, work: Coroutine[Any, Any, Result]) -> Result:
+    def run[Result](self, work: Coroutine[Any, Any, Result]) -> Result:
         done: Future[Result] = asyncio.run_coroutine_threadsafe(work, self._loop)
         return done.result(timeout=1200)
 

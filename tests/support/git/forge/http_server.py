@@ -20,7 +20,7 @@ class ServedForge:
         self._base = urlsplit(base)
         self.url = ""
 
-    async def __aenter__(self) -> "ServedForge":
+    async def __aenter__(self) -> ServedForge:
         app = web.Application()
         app.router.add_route("*", "/{tail:.*}", self._handle)
         self._runner = web.AppRunner(app)

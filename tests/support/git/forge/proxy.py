@@ -92,7 +92,7 @@ class FaultProxy:
         """How many such requests the forge got."""
         return sum(method in ("", asked) and bool(re.search(path, place)) for asked, place in self._forwarded)
 
-    async def __aenter__(self) -> "FaultProxy":
+    async def __aenter__(self) -> FaultProxy:
         app = web.Application(client_max_size=2**30)
         app.router.add_route("*", "/{tail:.*}", self._handle)
         self._runner = web.AppRunner(app, shutdown_timeout=1)

@@ -54,7 +54,7 @@ class ControllerHarness:
     namespace: str
     directory: Path
     controller: ProposalController | None = field(default=None, init=False)
-    running: "asyncio.Task[None] | None" = field(default=None, init=False)
+    running: asyncio.Task[None] | None = field(default=None, init=False)
 
     def path(self, plural: str, name: str = "") -> str:
         return f"/apis/gitops-ctl.dev/v1alpha1/namespaces/{self.namespace}/{plural}" + (f"/{name}" if name else "")

@@ -117,7 +117,7 @@ class ProposalHarness:
     why: str = "site-1 waits"
 
     @classmethod
-    def make(cls, directory: Path, *, key: SshKey, **more: Any) -> "ProposalHarness":
+    def make(cls, directory: Path, *, key: SshKey, **more: Any) -> ProposalHarness:
         remote = BareRemote.holding(directory, {VALUES: TEXT, "README.md": "# network\n"})
         signer = load_signer({"identity": key.path.read_bytes()})
         return cls(directory, remote, FakeForge(remote), LocalGit(), signer, **more)

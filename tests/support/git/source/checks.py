@@ -54,7 +54,7 @@ class CheckHarness:
     orders: int = 0
 
     @classmethod
-    def make(cls, directory: Path, **policy: Any) -> "CheckHarness":
+    def make(cls, directory: Path, **policy: Any) -> CheckHarness:
         team = usual_team()
         files = {"clusters/a.yaml": config_map("a", v="1"), "clusters/b.yaml": config_map("b", v="1")}
         scenario = TrustScenario.begin(directory / "repo", team.policy(**policy), files=files)

@@ -172,7 +172,7 @@ class ChecksHarness:
     teller: ChecksReconciler = field(init=False)
 
     @classmethod
-    async def make(cls, directory: Path, *, review: bool = False, **members: Any) -> "ChecksHarness":
+    async def make(cls, directory: Path, *, review: bool = False, **members: Any) -> ChecksHarness:
         team = usual_team()
         policy = team.policy(**build_forge_settings(review=review))
         files = {POLICY_PATH: policy, "clusters/a.yaml": config_map("a", v="1")}

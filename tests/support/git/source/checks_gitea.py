@@ -60,7 +60,7 @@ class GiteaChecksHarness:
     token: str
     root: str = ""
     rooms: tuple[GitSourceController, ChecksController] | None = None
-    running: "list[asyncio.Task[None]]" = field(default_factory=list)
+    running: list[asyncio.Task[None]] = field(default_factory=list)
 
     # -- people ------------------------------------------------------------------------------------------------------
 

@@ -3,7 +3,7 @@
 There is one case for each construct that the API server rejects or silently drops.
 """
 
-from typing import Annotated, Any, ClassVar, Literal, Optional
+from typing import Annotated, Any, ClassVar, Literal
 
 import pytest
 from pydantic import Field, computed_field
@@ -144,7 +144,7 @@ def test_pydantic_output_is_converted_to_structural_form():
 class Nested(Model):
     """A recursive model."""
 
-    inner: Optional["Nested"] = None
+    inner: Nested | None = None
 
 
 class Union(Model):

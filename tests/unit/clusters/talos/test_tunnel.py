@@ -70,7 +70,7 @@ async def exchanged(tunnel: Tunnel, data: bytes) -> bytes:
         writer.write(data)
         async with asyncio.timeout(10):
             return await reader.readexactly(len(data))
-    except (asyncio.IncompleteReadError, ConnectionError):
+    except asyncio.IncompleteReadError, ConnectionError:
         return b""
     finally:
         writer.close()

@@ -73,6 +73,7 @@ def test_what_cannot_be_used_is_reported_without_any_value(data, why):
     assert raised.value.subject == "switch-17"
 
 
+@pytest.mark.filterwarnings("ignore:DSA is deprecated")
 def test_a_key_type_that_ssh_left_behind_is_refused():
     old = dsa.generate_private_key(1024).private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()

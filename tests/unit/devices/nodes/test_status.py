@@ -114,7 +114,7 @@ class NodeStatusHarness:
         kubelet = {"type": "Ready", "status": ready, "lastHeartbeatTime": at, "lastTransitionTime": to_rfc3339(since)}
         self.node["status"] = {"nodeInfo": {"machineID": chassis}, "conditions": [kubelet, writer]}
 
-    def settle(self) -> "NodeStatusHarness":
+    def settle(self) -> NodeStatusHarness:
         """Until the device is ready."""
         for _ in range(3):
             self.step()

@@ -98,7 +98,7 @@ class Store:
         self._step()  # the store goes on before the watch begins
         return listed
 
-    async def watch(self, _: str, *, resource_version: str, **__: Any) -> AsyncGenerator[WatchEvent, None]:
+    async def watch(self, _: str, *, resource_version: str, **__: Any) -> AsyncGenerator[WatchEvent]:
         await asyncio.sleep(0)
         fault, at = self._fault(), int(resource_version)
         if fault == "replay":

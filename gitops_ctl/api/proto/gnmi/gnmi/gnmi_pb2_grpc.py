@@ -7,7 +7,7 @@ import warnings
 
 from gitops_ctl.api.proto.gnmi.gnmi import gnmi_pb2 as gitops__ctl_dot_api_dot_proto_dot_gnmi_dot_gnmi_dot_gnmi__pb2
 
-GRPC_GENERATED_VERSION = '1.85.1'
+GRPC_GENERATED_VERSION = '1.86.1'
 GRPC_VERSION = grpc.__version__
 _version_not_supported = False
 

@@ -1,4 +1,4 @@
-# Generated from googleapis-common-protos 1.76.0, google/rpc/status.proto by tools/generate_stubs.py; never edited by hand.
+# Generated from googleapis-common-protos 1.76.1, google/rpc/status.proto by tools/generate_stubs.py; never edited by hand.
 # SPDX-License-Identifier: Apache-2.0
 from google.protobuf import any_pb2 as _any_pb2
 from google.protobuf.internal import containers as _containers

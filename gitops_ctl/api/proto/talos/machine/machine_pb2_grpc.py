@@ -9,7 +9,7 @@ from gitops_ctl.api.proto.talos.common import common_pb2 as gitops__ctl_dot_api_
 from gitops_ctl.api.proto.talos.machine import machine_pb2 as gitops__ctl_dot_api_dot_proto_dot_talos_dot_machine_dot_machine__pb2
 from google.protobuf import empty_pb2 as google_dot_protobuf_dot_empty__pb2
 
-GRPC_GENERATED_VERSION = '1.85.1'
+GRPC_GENERATED_VERSION = '1.86.1'
 GRPC_VERSION = grpc.__version__
 _version_not_supported = False
 

@@ -36,7 +36,7 @@ class ValuesLocator:
     also_sets: tuple[str, ...] = ()
 
     @classmethod
-    def from_json(cls, obj: JsonObject) -> "ValuesLocator":
+    def from_json(cls, obj: JsonObject) -> ValuesLocator:
         """Parse `spec.cni.values` of a TalosCluster."""
         named = get_object(obj, "object")
         return cls(
@@ -97,7 +97,7 @@ class ValuesLayer:
     preferred: bool = True
     note: str = ""
 
-    def block(self, reason: str, message: str) -> "ValuesLayer":
+    def block(self, reason: str, message: str) -> ValuesLayer:
         """Return the layer marked as one that cannot be read or edited here."""
         return replace(self, blocked_reason=reason, blocked_message=message)
 

@@ -33,7 +33,7 @@ class _EmbeddedText:
     pointer: str
     inner: tuple[EmbeddedLocation, ...] = ()
 
-    def child(self, steps: tuple[str, ...]) -> "_EmbeddedText":
+    def child(self, steps: tuple[str, ...]) -> _EmbeddedText:
         """Return the location of a nested field."""
         if not self.inner:
             return _EmbeddedText(self.document, self.pointer + format_pointer(steps))
@@ -41,7 +41,7 @@ class _EmbeddedText:
         deeper = EmbeddedLocation(last.document, format_pointer((*parse_pointer(last.pointer), *steps)))
         return _EmbeddedText(self.document, self.pointer, (*self.inner[:-1], deeper))
 
-    def embedded(self, document: int) -> "_EmbeddedText":
+    def embedded(self, document: int) -> _EmbeddedText:
         """Return the location of a document embedded in the string at this location."""
         return _EmbeddedText(self.document, self.pointer, (*self.inner, EmbeddedLocation(document, "")))
 
@@ -74,10 +74,10 @@ def _find_configurations(document: YamlDocument) -> Iterator[tuple[_EmbeddedText
     These are the document itself, and the YAML in the strings of `spec.patch`, `patches` and `controlPlane.patches`.
     """
     yield _EmbeddedText(document, ""), document.obj
-    texts = [(("spec", "patch"), get_str(document.obj, "spec", "patch"))]
-    for steps in (("patches",), ("controlPlane", "patches")):
+    texts: list[tuple[tuple[str, ...], str]] = [(("spec", "patch"), get_str(document.obj, "spec", "patch"))]
+    for place in (("patches",), ("controlPlane", "patches")):
         texts += [
-            ((*steps, str(n)), item) for n, item in enumerate(get_list(document.obj, *steps)) if isinstance(item, str)
+            ((*place, str(n)), item) for n, item in enumerate(get_list(document.obj, *place)) if isinstance(item, str)
         ]
     for steps, text in texts:
         here = _EmbeddedText(document, "").child(steps)

@@ -48,7 +48,7 @@ class ProxyObject:
     uid: str = ""
 
     @staticmethod
-    def from_json(obj: JsonObject) -> "ProxyObject":
+    def from_json(obj: JsonObject) -> ProxyObject:
         """Identify a stored object, which must include its kind."""
         return ProxyObject(ObjectId.from_object(obj), get_str(obj, "metadata", "uid"))
 

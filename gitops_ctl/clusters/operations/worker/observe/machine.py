@@ -77,7 +77,7 @@ class MachineSpec:
     endpoint: str = ""
 
     @staticmethod
-    def from_json(obj: JsonObject) -> "MachineSpec":
+    def from_json(obj: JsonObject) -> MachineSpec:
         """Parse a TalosMachine. The Node name defaults to the machine's name."""
         name = get_str(obj, "metadata", "name")
         role: Role = "controlplane" if get_str(obj, "spec", "role") == "controlplane" else "worker"

@@ -14,7 +14,7 @@ from typing import Final, Literal
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
-from gitops_ctl.core.tls import CLUSTER_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
 from gitops_ctl.kube.client import KubeClient
 
 TIMEOUT_S: Final = 5.0
@@ -118,7 +118,7 @@ async def _check_handshake(service: JsonObject, *, tls: ssl.SSLContext | None, p
 def _anonymous_context(tls: ssl.SSLContext | None) -> ssl.SSLContext:
     """Return a context with the CAs of `tls` but no client certificate, since the peer is not yet verified."""
     cas = tls.get_ca_certs(binary_form=True) if tls is not None else []
-    return build_client_context("".join(map(ssl.DER_cert_to_PEM_cert, cas)).encode() or None, flags=CLUSTER_FLAGS)
+    return build_client_context("".join(map(ssl.DER_cert_to_PEM_cert, cas)).encode() or None, flags=PRIVATE_CA_FLAGS)
 
 
 async def _check_dns(target: KubeClient) -> str:

@@ -38,20 +38,20 @@ class LiveWrite:
     routes: ExpectedNeeds = field(default_factory=ExpectedNeeds)
     due_s: float = math.inf
     has_started: bool = False
-    concurrent: list["LiveWrite"] = field(default_factory=list)
+    concurrent: list[LiveWrite] = field(default_factory=list)
     ended: asyncio.Event = field(default_factory=asyncio.Event)
 
-    def is_in_group_of(self, other: "LiveWrite") -> bool:
+    def is_in_group_of(self, other: LiveWrite) -> bool:
         return bool(self.group) and self.group == other.group
 
-    def waits_for(self, earlier: "LiveWrite") -> bool:
+    def waits_for(self, earlier: LiveWrite) -> bool:
         """Return True if an earlier write must end before this one starts.
 
         A member of a group waits for none, because the other members would give up on it.
         """
         return not self.group and (earlier.excludes(self) or self.excludes(earlier))
 
-    def excludes(self, other: "LiveWrite") -> bool:
+    def excludes(self, other: LiveWrite) -> bool:
         """Return True if `other` must not be under way during the check of this write.
 
         A disruptive write of a distant device may be, or the access switches of a site would go one at a time.

@@ -6,14 +6,11 @@ A read that is under way serves no later check, because it may show the network 
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
 from weakref import WeakValueDictionary
-
-T = TypeVar("T")
 
 
 @dataclass
-class _ReadQueue(Generic[T]):
+class _ReadQueue[T]:
     """The callers that wait for the same read. `last` is the number and the result of the last one that finished."""
 
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
@@ -21,7 +18,7 @@ class _ReadQueue(Generic[T]):
     last: tuple[int, T] | None = None
 
 
-class SharedReads(Generic[T]):
+class SharedReads[T]:
     """Runs the reads with the same key one at a time. A result is forgotten once nobody waits for it."""
 
     def __init__(self) -> None:

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.devices.access.accounts.turns import LoginHeld
@@ -17,8 +17,6 @@ from gitops_ctl.devices.config.worker.transaction.state import DatastoreSnapshot
 from gitops_ctl.devices.config.worker.transaction.steps import find_busy_reason
 from gitops_ctl.devices.drivers.base import ConfigSession
 from gitops_ctl.devices.drivers.model import Payload
-
-T = TypeVar("T")
 
 _CHECK_POLL_S: Final = 5.0
 
@@ -147,7 +145,7 @@ class ChangeProver:
 
         return await self._state.wait_while_busy(read)
 
-    async def _run_in_new_session(
+    async def _run_in_new_session[T](
         self,
         run: Callable[[ConfigSession], Awaitable[T]],
         retries: Retries,

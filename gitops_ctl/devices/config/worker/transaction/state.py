@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import partial
 from secrets import token_hex
-from typing import Final, TypeVar, Unpack
+from typing import Final, Unpack
 
 import msgspec
 import structlog
@@ -40,7 +40,6 @@ from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
 
-T = TypeVar("T")
 
 RETRY_S: Final = 10.0
 SYNC_POLL_S: Final = 2.0
@@ -94,7 +93,7 @@ class CallbackError(Exception):
         self.error = error
 
 
-async def await_callback(call: Awaitable[T]) -> T:
+async def await_callback[T](call: Awaitable[T]) -> T:
     """Await a callback of the transaction's caller, for at most two minutes, because the device is locked meanwhile.
 
     Any error or timeout is raised as CallbackError.
@@ -106,7 +105,7 @@ async def await_callback(call: Awaitable[T]) -> T:
         raise CallbackError(error) from error
 
 
-async def run_callback(call: Callable[[], T]) -> T:
+async def run_callback[T](call: Callable[[], T]) -> T:
     """Run a callback of the transaction's caller in a thread. Any error or timeout is raised as CallbackError."""
     return await await_callback(asyncio.to_thread(call))
 
@@ -308,7 +307,7 @@ class TransactionState:
                 if retries is None or not await retries.wait(error):
                     raise
 
-    async def wait_while_busy(self, send: Callable[[], Awaitable[T]]) -> T:
+    async def wait_while_busy[T](self, send: Callable[[], Awaitable[T]]) -> T:
         """Call `send` and return its result. Once running may be changed, repeat it while the device refuses as busy.
 
         That goes on for up to ten minutes. Before running is changed, it is called only once.

@@ -97,7 +97,7 @@ _NO_PARTNER: Final = "00:00:00:00:00:00"
 
 
 async def read_health(
-    session: "NetconfSession", routes: Sequence[RouteQuery] = (), *, with_intent: bool = False
+    session: NetconfSession, routes: Sequence[RouteQuery] = (), *, with_intent: bool = False
 ) -> HealthReading:
     """Read the state of the device's neighbors and interfaces, and which of `routes` it has.
 

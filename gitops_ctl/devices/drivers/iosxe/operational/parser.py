@@ -8,7 +8,7 @@ import re
 from collections.abc import Collection, Iterator, Set
 from dataclasses import replace
 from datetime import datetime
-from typing import Final, TypeVar
+from typing import Final
 
 from lxml import etree
 
@@ -70,7 +70,6 @@ _BOOTED: Final = re.compile(r"Version ([0-9]+\.[0-9]+\.[0-9]+[a-z0-9]*)")
 _RUNNING: Final = (VersionState.COMMITTED, VersionState.UNCOMMITTED)
 _MEMBER_FLASH: Final = re.compile(r"(?:boot)?flash(?:[-:][0-9]+)+:?|stby-bootflash:?")
 """The flash of another stack member, such as `flash-2:`, or of the standby supervisor."""
-T = TypeVar("T", str, BootMode)
 _SUCCEEDED: Final = ("install-op-succ", "install-op-marked-succ")
 _UNFINISHED: Final = "op-not-complete"
 _VERSION: Final = "install-version-info"
@@ -463,7 +462,7 @@ def describe_location(entry: etree._Element) -> str:
     return f"supervisor {get_leaf(entry, 'chassis') or '?'}/{get_leaf(entry, 'slot') or '?'}"
 
 
-def _get_common_value(reader: LeafReader, label: str, values: list[T], default: T) -> T:
+def _get_common_value[T: (str, BootMode)](reader: LeafReader, label: str, values: list[T], default: T) -> T:
     if len(set(values)) == 1:
         return values[0]
     reader.add_gap(f"the supervisors disagree about the {label}")

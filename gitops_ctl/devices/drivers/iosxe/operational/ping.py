@@ -25,7 +25,7 @@ _POLL_S: Final = 1.0
 
 
 async def ping_targets(
-    session: "NetconfSession", targets: Sequence[PingTarget], clock: Clock
+    session: NetconfSession, targets: Sequence[PingTarget], clock: Clock
 ) -> DeviceReading[list[HealthEntry]]:
     """Ping the targets from the device, and return a health entry for each ping that ended in time.
 
@@ -47,7 +47,7 @@ async def ping_targets(
     return DeviceReading(entries, tuple(f"the ping of {target.address} did not end" for target in jobs.values()))
 
 
-async def _start_job(session: "NetconfSession", target: PingTarget) -> str:
+async def _start_job(session: NetconfSession, target: PingTarget) -> str:
     request = etree.fromstring(f'<ip-ping-action xmlns="{PING_RPC}"/>')
     instance = {"ni-type": "net-inst-vrf", "ni-name": target.vrf} if target.vrf else {}
     for name, value in {**instance, "count": str(_ECHOES), "host-ip": target.address}.items():

@@ -5,7 +5,7 @@ unusable form, gives a reading with a gap. A closed session raises, and the call
 """
 
 from collections.abc import Awaitable, Sequence
-from typing import Final, TypeVar
+from typing import Final
 
 from lxml import etree
 
@@ -51,7 +51,6 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
 from gitops_ctl.devices.model.port_lists import LearnedVlans
 from gitops_ctl.devices.model.routes import ObservedRouting, RouteNeed, RoutingScope
 
-T = TypeVar("T")
 _FILTERS: Final = {
     "interfaces-oper": "<interfaces{ns}><interface><name/><oper-status/><speed/>"
     "<statistics><rx-kbps/><tx-kbps/></statistics></interface></interfaces>",
@@ -252,5 +251,5 @@ async def try_read(request: Awaitable[NetconfReply], *, is_optional: bool = Fals
         return (), error.message
 
 
-def _add_gap(reading: DeviceReading[T], error_text: str) -> DeviceReading[T]:
+def _add_gap[T](reading: DeviceReading[T], error_text: str) -> DeviceReading[T]:
     return DeviceReading(reading.value, (error_text, *reading.gaps)) if error_text else reading

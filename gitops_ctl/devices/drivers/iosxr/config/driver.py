@@ -53,8 +53,8 @@ class IosXrDriver(NetconfDriver):
     @asynccontextmanager
     async def connect(
         self,
-        client: "NetconfSessionFactory",
-        endpoint: "SshEndpoint",
+        client: NetconfSessionFactory,
+        endpoint: SshEndpoint,
         list_secrets: Callable[[], Iterable[str]] = tuple,
     ) -> AsyncIterator[IosXrSession]:
         async with client.session(endpoint) as session:

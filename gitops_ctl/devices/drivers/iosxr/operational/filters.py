@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from copy import deepcopy
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 from lxml import etree
 
@@ -13,7 +13,6 @@ from gitops_ctl.devices.access.operational.model import DeviceReading
 if TYPE_CHECKING:
     from gitops_ctl.devices.access.netconf.client import NetconfSession
 
-T = TypeVar("T")
 
 MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XR-"
 
@@ -45,7 +44,7 @@ def add_path(element: etree._Element, path: str, *, is_new: bool = False) -> etr
 
 
 def select_offered(
-    session: "NetconfSession", roots: Sequence[etree._Element], refusal: NetconfRefused
+    session: NetconfSession, roots: Sequence[etree._Element], refusal: NetconfRefused
 ) -> list[etree._Element]:
     """Return copies of a refused filter's roots, without the modules that the router's hello does not list.
 
@@ -59,8 +58,8 @@ def select_offered(
     return offered
 
 
-async def read_state(
-    session: "NetconfSession", filters: list[etree._Element], parse: Callable[[XmlTrees], DeviceReading[T]]
+async def read_state[T](
+    session: NetconfSession, filters: list[etree._Element], parse: Callable[[XmlTrees], DeviceReading[T]]
 ) -> DeviceReading[T]:
     """Read operational state with these filters, and parse it.
 

@@ -124,7 +124,7 @@ def build_filters(routes: Sequence[RouteQuery]) -> list[etree._Element]:
     return filters
 
 
-def build_cdp_filters(session: "NetconfSession") -> list[etree._Element]:
+def build_cdp_filters(session: NetconfSession) -> list[etree._Element]:
     """Return the NETCONF filter for the CDP neighbors, or an empty list if the router lacks that optional package.
 
     It would refuse the whole request otherwise.

@@ -15,12 +15,12 @@ if TYPE_CHECKING:
 _CHASSIS: Final = "Rack 0"
 
 
-async def read_inventory(session: "NetconfSession") -> DeviceReading[Platform]:
+async def read_inventory(session: NetconfSession) -> DeviceReading[Platform]:
     """Read the serial number of the chassis, and the release."""
     return await read_state(session, [_build_chassis_filter("serial-number", "software-revision")], parse_platform)
 
 
-async def read_model(session: "NetconfSession") -> DeviceReading[str]:
+async def read_model(session: NetconfSession) -> DeviceReading[str]:
     """Read the product ID of the chassis."""
     return await read_state(session, [_build_chassis_filter("model-name")], _parse_model)
 

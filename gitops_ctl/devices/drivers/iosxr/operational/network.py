@@ -40,7 +40,7 @@ _FAMILY_NAMES: Final = {
 """Where the key of `afs/af` differs from the name in the configuration."""
 
 
-async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) -> HealthReading:
+async def read_network(session: NetconfSession, routes: Sequence[RouteQuery]) -> HealthReading:
     """Read the neighbors, the interfaces and these routes, and which of them the configuration asks for.
 
     A second request counts the prefixes that are advertised to BGP neighbors. If the first is refused or incomplete,
@@ -100,7 +100,7 @@ def _identify(entry: HealthEntry) -> tuple[str, str, str]:
     return entry.vrf, _FAMILY_NAMES.get(entry.family, entry.family), entry.name
 
 
-async def _read_counts(session: "NetconfSession", sessions: Sequence[HealthEntry]) -> dict[tuple[str, str, str], int]:
+async def _read_counts(session: NetconfSession, sessions: Sequence[HealthEntry]) -> dict[tuple[str, str, str], int]:
     """Read how many prefixes are advertised to each BGP session, by VRF, address family and neighbor address.
 
     A session for which the router gives no number is left out. A refused request is logged and gives an empty result.

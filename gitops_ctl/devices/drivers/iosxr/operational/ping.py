@@ -15,7 +15,7 @@ _ECHOES: Final = 3
 """The first is lost if the router has to ask for a MAC address."""
 
 
-async def ping_targets(session: "NetconfSession", targets: Sequence[PingTarget]) -> DeviceReading[list[HealthEntry]]:
+async def ping_targets(session: NetconfSession, targets: Sequence[PingTarget]) -> DeviceReading[list[HealthEntry]]:
     """Ping the targets from the router in turn, and return a health entry for each result.
 
     A refused or unusable request is a gap in the reading instead. A lost session raises.
@@ -32,7 +32,7 @@ async def ping_targets(session: "NetconfSession", targets: Sequence[PingTarget])
     return DeviceReading(entries, tuple(gaps))
 
 
-async def _ping(session: "NetconfSession", target: PingTarget) -> str:
+async def _ping(session: NetconfSession, target: PingTarget) -> str:
     request = build_filter("ping-act", "ping", ())
     leaves = {"destination": target.address, "repeat-count": str(_ECHOES), "timeout": "1", "vrf-name": target.vrf}
     for name, value in leaves.items():

@@ -7,7 +7,7 @@ its result, with the reason, so callers must check what is present.
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from typing import Final, TypeVar
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
@@ -28,7 +28,6 @@ from gitops_ctl.devices.drivers.readiness import Readiness, read_readiness
 from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 from gitops_ctl.devices.upgrades.worker.netconf_session import NetconfSoftwareSession
 
-T = TypeVar("T")
 NOT_READ: Final = "not read"
 NO_HISTORY: Final = DeviceReading(InstallHistory(), (NOT_READ,))
 
@@ -180,7 +179,7 @@ async def _read_install(
         return install, history
 
 
-async def _catch_error(read: Callable[[], Awaitable[T]]) -> tuple[T | None, GitopsError | None]:
+async def _catch_error[T](read: Callable[[], Awaitable[T]]) -> tuple[T | None, GitopsError | None]:
     try:
         return await read(), None
     except GitopsError as error:

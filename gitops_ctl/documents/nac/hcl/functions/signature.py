@@ -45,7 +45,7 @@ class Builtin:
         converters = (*self.parameters, *[self.rest or keep] * extra)
         try:
             result = self.implementation(*(convert(item) for convert, item in zip(converters, arguments, strict=True)))
-        except (ValueError, TypeError, ArithmeticError):
+        except ValueError, TypeError, ArithmeticError:
             # The text of a Python error can quote an argument, which may be a password.
             raise HclError("an argument has a value that the function does not accept") from None
         if self.cost != "constant":

@@ -59,9 +59,9 @@ class ObjectTable:
     built_in: tuple[Record, ...] = ()
     is_editable: bool = True
     most: int = 40
-    prepare: Callable[["SimulatedObjects", Record, Record | None], None] | None = None
-    release: Callable[["SimulatedObjects", Record], None] | None = None
-    list_targets: Callable[["SimulatedObjects", Record], Iterable[str]] | None = None
+    prepare: Callable[[SimulatedObjects, Record, Record | None], None] | None = None
+    release: Callable[[SimulatedObjects, Record], None] | None = None
+    list_targets: Callable[[SimulatedObjects, Record], Iterable[str]] | None = None
 
 
 class SimulatedObjects:

@@ -68,7 +68,7 @@ class Group:
     is_policy: bool = False
     id: str = field(default_factory=_create_id)
 
-    def get_membership(self, router: "Router") -> "Router | PolicyMembership":
+    def get_membership(self, router: Router) -> Router | PolicyMembership:
         """Return where a router keeps its state for this sort of group."""
         return router.policy if self.is_policy else router
 
@@ -127,7 +127,7 @@ class Task:
     routers: list[Router]
     act: Callable[[Router], str]
     is_valid: bool = True
-    on_end: Callable[["Task"], None] | None = None
+    on_end: Callable[[Task], None] | None = None
     polls_left: int = 0
     has_skipped: bool = False
     results: dict[str, str] | None = None

@@ -41,7 +41,7 @@ class FeatureType:
     parent: str
     resource: ProviderResource = field(repr=False)
     rules: RuleSet = field(repr=False)
-    children: tuple["FeatureType", ...] = ()
+    children: tuple[FeatureType, ...] = ()
 
     @property
     def is_list(self) -> bool:

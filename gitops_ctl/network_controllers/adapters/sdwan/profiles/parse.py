@@ -29,7 +29,7 @@ class DeployContent:
     keys: list[Key] = field(default_factory=list)
     variables: VariableNames = field(default_factory=VariableNames)
 
-    def include(self, other: "DeployContent") -> None:
+    def include(self, other: DeployContent) -> None:
         self.keys += other.keys
         self.variables.include(other.variables)
 

@@ -226,9 +226,9 @@ class TalosClusterSimulation:
     live: Any
     git: Git
     clock: LoopClock = field(default_factory=LoopClock)
-    executor: "Executor | None" = None
-    worker: "Process[TalosClusterSimulation] | None" = None
-    make_worker: "Callable[[TalosClusterSimulation], Process[TalosClusterSimulation]] | None" = None
+    executor: Executor | None = None
+    worker: Process[TalosClusterSimulation] | None = None
+    make_worker: Callable[[TalosClusterSimulation], Process[TalosClusterSimulation]] | None = None
     deaths: int = 0
     server_back_s: float = 0.0
     events: list[tuple[str, str, str]] = field(default_factory=list)

@@ -56,7 +56,7 @@ _TARGET: ContextVar[KubeClient] = ContextVar("target")
 """The client of the worker in whose task a unit is made."""
 
 
-def scripted_target(clock: Clock, **_: object) -> "ScriptedTarget":
+def scripted_target(clock: Clock, **_: object) -> ScriptedTarget:
     """Stands for `Target` of the worker's units, for the time of a test."""
     return ScriptedTarget(_TARGET.get(), clock)
 

@@ -45,7 +45,7 @@ class Inventory:
     answer: str = ""
     asked: int = 0
 
-    async def get(self, manager: "Manager") -> bytes | SnapshotFailure:
+    async def get(self, manager: Manager) -> bytes | SnapshotFailure:
         """One question; its way there and back are I/O points."""
         try:
             manager.pass_by("get the inventory", Side.BEFORE)
@@ -74,7 +74,7 @@ class Simulation:
     leased: bool = False
     manager_clock: ShiftedClock = field(default_factory=lambda: ShiftedClock(LoopClock()))
     inventory: Inventory = field(default_factory=Inventory)
-    managers: list["Manager"] = field(default_factory=list)
+    managers: list[Manager] = field(default_factory=list)
     deaths: int = 0
     told: list[str] = field(default_factory=list)
     others: set[asyncio.Task[Any]] = field(default_factory=set)
@@ -128,7 +128,7 @@ class Simulation:
                 self.managers.append(self._started(number))
                 await asyncio.sleep(1.0)
 
-    def _started(self, number: int) -> "Manager":
+    def _started(self, number: int) -> Manager:
         manager = Manager(self, identity=f"manager-{number}" if self.leased else "")
         manager.start()
         return manager

@@ -141,13 +141,13 @@ class RolloutSimulation(AdmissionHarness):
         state = new_device(device["spec"]["physicalIdentity"], version=OLD, supervisors=1 if layout == "single" else 2)
         return MemorySwitch(state, now=lambda: self.clock.wall().timestamp(), rebootS=15.0, layout=layout)
 
-    def set_switch(self, name: str, **settings: Any) -> "RolloutSimulation":
+    def set_switch(self, name: str, **settings: Any) -> RolloutSimulation:
         """Change how a switch behaves: SETTINGS of gitops_ctl/lab/simulators/gnoi/switch.py."""
         with self.switches[name].change() as device:
             device["gnoi"] |= settings
         return self
 
-    def add_rollout(self, name: str, version: str, **plan: Any) -> "RolloutSimulation":
+    def add_rollout(self, name: str, version: str, **plan: Any) -> RolloutSimulation:
         """Another rollout is frozen and approved; it does not pause after its canaries."""
         obj = rollout(**_plan_of(version), pauseAfterCanary=False, **plan)
         obj["metadata"] |= {"name": name, "uid": f"{name}-uid"}

@@ -102,7 +102,7 @@ class Event:
 class Process:
     """A manager or a worker. Once it is `dead`, it has no further effects."""
 
-    def __init__(self, harness: "RolloutSimulation", actor: str) -> None:
+    def __init__(self, harness: RolloutSimulation, actor: str) -> None:
         self.actor = actor
         self.dead = self.in_flight = False
         self._harness = harness
@@ -143,7 +143,7 @@ class Process:
                 return
         self._harness.invariants.require(False, "a request never ends")
 
-    async def ask(self, peer: str, verb: str, effect: Effect[T], *, subject: str = "") -> T:
+    async def ask[T](self, peer: str, verb: str, effect: Effect[T], *, subject: str = "") -> T:
         """One request or call, with what is to happen at its point."""
         kind = self._point(peer, verb, subject)
         if kind:
@@ -159,7 +159,7 @@ class Process:
             if kind == "lost reply":
                 raise ReplyLost("no answer", subject=peer)
 
-    def record(self, step: str, stage: str, effect: Callable[[], T]) -> T:
+    def record[T](self, step: str, stage: str, effect: Callable[[], T]) -> T:
         """One record of the journal.  It is written by a thread: a death shows at the next request."""
         self.in_flight |= step == "claimed"
         kind = "" if self.dead else self._point(JOURNAL, step, stage)

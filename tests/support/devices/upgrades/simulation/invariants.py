@@ -28,7 +28,7 @@ class RolloutInvariants:
         is_restored: the store went back, so that a switch may be at work without a reservation.
     """
 
-    def __init__(self, harness: "RolloutSimulation") -> None:
+    def __init__(self, harness: RolloutSimulation) -> None:
         self._harness = harness
         policy: Any = harness.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy"))
         self._fleet_budget = json.loads(policy["data"]["policy.json"])["globalMaxUnavailable"]

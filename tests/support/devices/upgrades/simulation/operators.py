@@ -40,7 +40,7 @@ class Operators:
         attested: phase and reason of the targets that needed an attestation.
     """
 
-    def __init__(self, harness: "RolloutSimulation", *, decides: bool) -> None:
+    def __init__(self, harness: RolloutSimulation, *, decides: bool) -> None:
         self._harness = harness
         self.git: dict[str, Any] = {block: {} for block in _BLOCKS}
         self.decides = decides

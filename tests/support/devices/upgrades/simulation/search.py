@@ -8,7 +8,7 @@ import random
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from tests.support.devices.upgrades.simulation.environment import Checkpoint, RolloutSimulation
 from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, MUTATIONS, SERVER, At, Event
@@ -17,7 +17,6 @@ from tests.support.devices.upgrades.simulation.operators import standing_of
 from tests.support.devices.upgrades.simulation.scenarios import Scenario
 from tests.support.simulation.loop import run_virtually
 
-T = TypeVar("T")
 OTHER_JOURNAL = "6b1ee4b2-0a1d-4a2f-9a71-1e4be1a4b7d2"
 _UNKNOWN = frozenset({"Blocked/ClaimHistoryLost", "Blocked/ActivationWindowClosed"})
 """What a target without an upgrade shows whose switch does not come to rest for a new journal, or only after the window."""
@@ -45,7 +44,7 @@ class End:
     told: str
 
     @classmethod
-    def of(cls, harness: RolloutSimulation) -> "End":
+    def of(cls, harness: RolloutSimulation) -> End:
         status = harness.status
         upgrades = [upgrade.get("status", {}) for upgrade in harness.upgrades()]
         phase, phases = status.get("phase", "gone"), tuple(upgrade.get("phase", "") for upgrade in upgrades)
@@ -195,7 +194,7 @@ class Search:
         self.harness.invariants.require((end.phase in phases or is_blocked) and not end.held, f"it ends {end}")
         return end
 
-    def wrong(self, items: Iterable[T], run: Callable[[T], object]) -> list[str]:
+    def wrong[T](self, items: Iterable[T], run: Callable[[T], object]) -> list[str]:
         """A run for each; what went wrong, so that it can be repeated."""
         result = []
         for item in items:

@@ -104,11 +104,11 @@ class _MemoryJournal(ClaimJournal):
 class _Sessions:
     """gNOI or NETCONF sessions in which every call is an I/O point."""
 
-    def __init__(self, sessions: Any, harness: "RolloutSimulation", process: Process) -> None:
+    def __init__(self, sessions: Any, harness: RolloutSimulation, process: Process) -> None:
         self._sessions, self._harness, self._process = sessions, harness, process
 
     @asynccontextmanager
-    async def session(self, target: Any) -> AsyncIterator["_Session"]:
+    async def session(self, target: Any) -> AsyncIterator[_Session]:
         async with self._sessions.session(target) as session:
             yield _Session(session, target.name, self._harness, self._process)
 
@@ -116,7 +116,7 @@ class _Sessions:
 class _Session:
     """Proxy for the underlying session or shell."""
 
-    def __init__(self, session: Any, name: str, harness: "RolloutSimulation", process: Process) -> None:
+    def __init__(self, session: Any, name: str, harness: RolloutSimulation, process: Process) -> None:
         self._session, self.name, self._harness, self._process = session, name, harness, process
 
     async def get(self, *trees: Any) -> Any:
@@ -213,7 +213,7 @@ class Worker:
         sights, answers: all that it remembers from one step to the next.
     """
 
-    def __init__(self, harness: "RolloutSimulation", journal_id: str, claims: Mapping[ClaimKey, JournalClaim]) -> None:
+    def __init__(self, harness: RolloutSimulation, journal_id: str, claims: Mapping[ClaimKey, JournalClaim]) -> None:
         self._harness = harness
         self.process = process = Process(harness, "worker")
         self.journal = _MemoryJournal(process, journal_id, claims)

@@ -88,7 +88,7 @@ async def run(scenario: Story, at: int, side: str, error: Exception | KilledErro
             harness.restart(client=shaky)
             try:
                 await harness.look()
-            except (KilledError, GitopsError):
+            except KilledError, GitopsError:
                 assert error is not None
         harness.restart(client=steady)
         for _ in range(3):

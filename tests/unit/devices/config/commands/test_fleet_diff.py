@@ -24,7 +24,8 @@ def describe(diffs, forms=("data", "yang", "cli")):
 def check_fleet(before, after):
     """Return the diffs, after comparing them with those of the whole configurations."""
     whole = sorted(
-        (diff for diff in map(compare_specs, before, after) if not diff.is_empty), key=lambda d: split_numbers(d.name)
+        (diff for diff in map(compare_specs, before, after, strict=False) if not diff.is_empty),
+        key=lambda d: split_numbers(d.name),
     )
     assert describe(compare_fleets(before, after)) == describe(whole)
     valid = {spec.file for spec in after if is_valid(spec)}

@@ -118,7 +118,7 @@ class Walk:
     async def guarded(self, name: str) -> None:
         try:
             await self.one_step(name)
-        except (GitopsError, Crash):
+        except GitopsError, Crash:
             self.seen.add("broken off")
         self.check()
 

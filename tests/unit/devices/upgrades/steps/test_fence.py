@@ -107,7 +107,7 @@ async def test_a_fence_that_breaks_off_is_ended_by_the_next_reconcile(
     harness.faults.at = {write: fault}
     try:
         await fencing(harness, RevocationCause.CANCELLED, CANCEL)
-    except (Crash, GitopsError):
+    except Crash, GitopsError:
         assert_consistent(harness)
         harness.reborn()
         assert isinstance(await fencing(harness, RevocationCause.CANCELLED, CANCEL), FenceResult)

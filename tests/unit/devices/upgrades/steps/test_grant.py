@@ -66,7 +66,7 @@ async def test_whatever_happens_at_a_write_the_next_reconcile_ends_it(
     harness.faults.at = {write: fault}
     try:
         await granting(harness)
-    except (Crash, GitopsError):
+    except Crash, GitopsError:
         assert_consistent(harness)
         harness.reborn()
         assert isinstance(await granting(harness), GrantResult)

@@ -147,7 +147,7 @@ async def test_a_recovery_that_breaks_off_is_ended_by_the_next_reconcile(
     try:
         await taking_up(harness, recovery)
         await retiring(harness)
-    except (Crash, GitopsError):
+    except Crash, GitopsError:
         harness.reborn()
         assert isinstance(await taking_up(harness, recovery), Upgrade)
         assert isinstance(await retiring(harness), Upgrade)

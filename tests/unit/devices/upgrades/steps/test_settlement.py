@@ -137,7 +137,7 @@ async def test_whatever_happens_at_a_write_the_next_reconcile_ends_it(
     harness.faults.at = {write: fault}
     try:
         await settling(harness, since=since)
-    except (Crash, GitopsError):
+    except Crash, GitopsError:
         assert_consistent_but_for_the_grant(harness)
         harness.reborn()
         await settling(harness, since=since)

@@ -50,7 +50,7 @@ class _Draft:
     elements: list[Element] = field(default_factory=list)
     values: list[str] = field(default_factory=list)
     extra: list[str] = field(default_factory=list)
-    children: dict[str, "_Draft"] = field(default_factory=dict)
+    children: dict[str, _Draft] = field(default_factory=dict)
 
 
 def build_listing(

@@ -52,10 +52,10 @@ class LineMatch:
     free_words: int = 0
     secrets: KeyValues = field(default_factory=dict, repr=False)
 
-    def advance(self, end: int, text: str) -> "LineMatch":
+    def advance(self, end: int, text: str) -> LineMatch:
         return LineMatch(end, self.text + text, self.values, self.expanded, self.free_words, self.secrets)
 
-    def bind(self, path: KeyPath, text: str) -> "LineMatch":
+    def bind(self, path: KeyPath, text: str) -> LineMatch:
         values = {**self.values, path: (*self.values.get(path, ()), text)}
         return LineMatch(self.end, self.text, values, self.expanded, self.free_words, self.secrets)
 

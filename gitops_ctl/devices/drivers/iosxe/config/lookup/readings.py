@@ -243,7 +243,7 @@ def _match_whole(mode: PlacedTemplate, parent: str) -> LineMatch | None:
 
 
 def _read_parents(form: CommandForm, parents: PlacedLine) -> dict[KeyPath, tuple[str, ...]]:
-    matches = filter(None, map(_match_parent, form.modes, parents))
+    matches = filter(None, map(_match_parent, form.modes, parents, strict=False))
     return {path: texts for found in matches for path, texts in found.values.items()}
 
 

@@ -27,7 +27,7 @@ class SharedBlock:
     settings: tuple[SharedSetting, ...]
 
     @classmethod
-    def from_setting(cls, setting: SharedSetting) -> "SharedBlock":
+    def from_setting(cls, setting: SharedSetting) -> SharedBlock:
         return cls(setting.key, setting.path, (setting,))
 
 

@@ -16,10 +16,10 @@ class Addresses(NamedTuple):
     value: int = 0
     mask: int = 0
 
-    def overlaps(self, other: "Addresses") -> bool:
+    def overlaps(self, other: Addresses) -> bool:
         return not (self.value ^ other.value) & self.mask & other.mask
 
-    def covers(self, other: "Addresses") -> bool:
+    def covers(self, other: Addresses) -> bool:
         return not self.mask & ~other.mask and self.overlaps(other)
 
 
@@ -41,7 +41,7 @@ class Match(NamedTuple):
     ports: frozenset[int] = frozenset()
     conditions: frozenset[tuple[str, str]] = frozenset()
 
-    def may_overlap(self, other: "Match") -> bool:
+    def may_overlap(self, other: Match) -> bool:
         """Return False only if nothing can match both."""
         if not (self.source.overlaps(other.source) and self.destination.overlaps(other.destination)):
             return False
@@ -51,7 +51,7 @@ class Match(NamedTuple):
             return False
         return self.lengths[0] <= other.lengths[1] and other.lengths[0] <= self.lengths[1]
 
-    def covers(self, other: "Match") -> bool:
+    def covers(self, other: Match) -> bool:
         """Return True only if all that matches `other` matches this too."""
         if not (self.source.covers(other.source) and self.destination.covers(other.destination)):
             return False
@@ -85,7 +85,7 @@ class ListEntry:
     def covers(self, match: Match) -> bool:
         return bool(self.action) and not self.is_partly_known and self.match.covers(match)
 
-    def contradicts(self, other: "ListEntry") -> bool:
+    def contradicts(self, other: ListEntry) -> bool:
         """Return True if the order of the two entries may decide about a packet."""
         return (
             self.action != other.action and bool(self.action and other.action) and self.match.may_overlap(other.match)

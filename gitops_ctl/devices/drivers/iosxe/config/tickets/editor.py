@@ -163,13 +163,13 @@ class CommandEditor:
         self._texts.clear()
         self._index(self.render_all())
 
-    def _open_view(self, scope: DataKey) -> "_DataView":
+    def _open_view(self, scope: DataKey) -> _DataView:
         """Return the view of a part of the data. Most lines concern the same part as the line before."""
         if self._last_view is None or self._last_view.scope != scope:
             self._last_view = _DataView(self.configuration, scope, self._entries)
         return self._last_view
 
-    def _change(self, before: "_DataView", removed: Sequence[DataLine], added: Sequence[NewLine]) -> "_DataView":
+    def _change(self, before: _DataView, removed: Sequence[DataLine], added: Sequence[NewLine]) -> _DataView:
         gone = {(line.parents, line.name) for line in removed}
         kept = [line for line in before.lines if (line.parents, line.name) not in gone and not line.is_default]
         entered = {line.parents for line in (*kept, *(new.line for new in added))}
