@@ -79,7 +79,7 @@ async def test_a_slow_endpoint_ends_at_the_deadline(receiver):
 
 
 async def test_both_types_use_the_proxy_and_check_the_certificate(tmp_path, monkeypatch):
-    authority = Authority()
+    authority = Authority(has_key_usage=False)
     with run_proxy(tmp_path) as proxy:
         monkeypatch.setenv("HTTPS_PROXY", proxy.url())
         async with run_receiver(authority.issue(tmp_path, host=HOST)) as receiver:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.core.repository.remote.discovery import discover_tip
 from gitops_ctl.core.repository.remote.transport import FetchRequest, Ref
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.sandbox.child import build_environment
@@ -68,3 +69,12 @@ def test_the_cas_of_a_source_replace_those_of_the_system(
             check=False,
         )
     assert done.stdout.strip() == (tip if is_believed else "CERTIFICATE_REFUSED"), done.stderr
+
+
+def test_python_accepts_a_ca_without_a_key_usage_as_libgit2_does(tmp_path):
+    authority = Authority(has_key_usage=False)
+    tip = RepoBuilder(tmp_path / "srv" / "work").commit({"a.yaml": "1"})
+    with HttpsGitServer(tmp_path / "srv", authority.issue(tmp_path)) as server:
+        url = parse_url(server.url("work/.git"))
+        request = FetchRequest(url=url, repository=tmp_path / "copy", ref=Ref("branch", "main"), ca=authority.pem)
+        assert discover_tip(request).commit == tip

@@ -36,9 +36,9 @@ HTTP_BACKEND = ("git", "http-backend")
 
 
 class Authority:
-    """A private CA that issues server certificates."""
+    """A private CA that issues server certificates. One from `openssl req -x509` has no key usage."""
 
-    def __init__(self, name: str = "test CA") -> None:
+    def __init__(self, name: str = "test CA", *, has_key_usage: bool = True) -> None:
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         now = datetime.now(UTC)
@@ -48,7 +48,9 @@ class Authority:
         builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
         usage = x509.KeyUsage(False, False, False, False, False, True, True, False, False)
         identifier = x509.SubjectKeyIdentifier.from_public_key(self._key.public_key())
-        builder = builder.add_extension(usage, critical=True).add_extension(identifier, critical=False)
+        builder = builder.add_extension(identifier, critical=False)
+        if has_key_usage:
+            builder = builder.add_extension(usage, critical=True)
         self._certificate = builder.sign(self._key, hashes.SHA256())
 
     @property
