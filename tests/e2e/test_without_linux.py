@@ -27,6 +27,7 @@ for module, names in (
 ):
     for name in names.split():
         vars(module).pop(name, None)
+os.process_cpu_count = os.cpu_count  # as os defines it where sched_getaffinity is missing
 
 def refuse(event, arguments):
     if (
