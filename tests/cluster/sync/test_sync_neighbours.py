@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.kube import client
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.sync.harness import SyncHarness, document, is_served, sync_site
 from tests.support.waiting import until
@@ -126,9 +127,24 @@ async def test_a_place_before_the_start_of_a_list_in_managed_fields_ends_no_watc
     await site.admin.patch_merge(path, {"metadata": {"finalizers": None}})
 
 
-async def test_a_kind_whose_list_cannot_be_read_is_named_and_read_by_name(
-    site: SyncHarness, control_plane: ControlPlaneHandle
+class ShallowDecoder:
+    """Stands for the JSON decoder of a process with a small stack."""
+
+    def __init__(self, decoder):
+        self._decoder = decoder
+
+    def decode(self, data):
+        if b"[" * 1000 in data:
+            raise RecursionError
+        return self._decoder.decode(data)
+
+
+@pytest.mark.parametrize("is_readable", [True, False])
+async def test_a_deep_object_stops_no_repair_and_a_list_that_cannot_be_read_is_named(
+    site: SyncHarness, control_plane: ControlPlaneHandle, monkeypatch: pytest.MonkeyPatch, is_readable: bool
 ) -> None:
+    for name in () if is_readable else ("_OBJECT_DECODER", "_LINE_DECODER"):
+        monkeypatch.setattr(client, name, ShallowDecoder(getattr(client, name)))
     api = await defined(site, "Well", scope="Namespaced")
     wells = {
         name: {"apiVersion": api, "kind": "Well", "metadata": {"name": name, "namespace": site.namespace}}
@@ -148,7 +164,16 @@ async def test_a_kind_whose_list_cannot_be_read_is_named_and_read_by_name(
         await site.request(name="b")
         return "the list cannot be read" in (await site.condition("b"))["message"]
 
-    await until(is_named, what="the kind is named as not watched")
+    if is_readable:
+        site.push({"a/well.yaml": document({**wells["a"], "spec": {"depth": 1}})})
+
+        async def is_changed() -> bool:
+            return "spec" in await site.get("wells", "a", group=api)
+
+        await until(is_changed, what="the deep object gets its change")
+        await site.until_ready("a")
+    else:
+        await until(is_named, what="the kind is named as not watched")
     await site.admin.delete(site.path("wells", "b", group=api))
     await site.request(name="b")
     await until(lambda: site.get("wells", "b", group=api), what="the object is repaired")
