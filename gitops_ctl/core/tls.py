@@ -39,6 +39,13 @@ def build_client_context(ca: bytes | Path | None, *, flags: ssl.VerifyFlags = _N
     return context
 
 
+def relax_requests_checks() -> None:
+    """Make the library requests verify with PRIVATE_CA_FLAGS in this process. Apprise takes no context of ours."""
+    from urllib3.util import ssl_  # noqa: PLC0415 - only requests needs it
+
+    vars(ssl_)["VERIFY_X509_STRICT"] = _NO_FLAGS
+
+
 def load_client_certificate(context: ssl.SSLContext, chain: bytes, key: bytes) -> None:
     """Add a PEM certificate chain and its key, without writing the key to a disk.
 

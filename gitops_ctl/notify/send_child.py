@@ -23,7 +23,7 @@ from gitops_ctl.core.sandbox.limits import die_with_parent
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.tasks import run_loop
-from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context, relax_requests_checks
 
 _STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
 _SECONDS: Final = re.compile(r"[0-9]{1,6}")
@@ -108,7 +108,8 @@ def _send_chat(request: JsonObject) -> JsonObject:
 
 
 def _configure_requests(ca_file: str) -> None:
-    """Set the environment so that Apprise uses the same CAs and proxy exceptions as a webhook."""
+    """Make Apprise use the same CAs, certificate checks and proxy exceptions as a webhook."""
+    relax_requests_checks()
     os.environ["no_proxy"] = ",".join([*ALWAYS_DIRECT, *get_variable(os.environ, "NO_PROXY").replace(",", " ").split()])
     if "*" in os.environ["no_proxy"].split(","):
         os.environ["no_proxy"] = "*"

@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError, Unavailable, describe_os_error
-from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
+from gitops_ctl.core.tls import PRIVATE_CA_FLAGS, build_client_context
 
 # OpenSSL itself reads SSL_CERT_FILE and SSL_CERT_DIR.
 _CA_VARIABLES: Final = ("CONDA_SSL_VERIFY", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
@@ -126,7 +126,7 @@ def _may_get_login(url: str, *, given: str) -> bool:
 
 
 def _create_tls_context() -> ssl.SSLContext:
-    context = build_client_context(None, flags=PYTHON_FLAGS)
+    context = build_client_context(None, flags=PRIVATE_CA_FLAGS)
     for variable in _CA_VARIABLES:
         bundle = Path(os.environ.get(variable, ""))
         if bundle.is_file():

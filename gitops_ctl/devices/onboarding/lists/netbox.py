@@ -14,6 +14,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.tasks import run_loop
+from gitops_ctl.core.tls import relax_requests_checks
 from gitops_ctl.devices.onboarding.lists.model import (
     DeviceList,
     build_device,
@@ -74,6 +75,7 @@ def read_netbox(
     token = environ.get(TOKEN_VARIABLE, "").strip()
     if not re.fullmatch(r"[!-~]*", token):
         raise build_refusal(f"{TOKEN_VARIABLE} is not a token", base, "set it to the token alone, without `Token`")
+    relax_requests_checks()
     api = pynetbox.api(base, token=token or None)
     try:
         with _NetBoxSession(base, clock or SystemClock()) as api.http_session:

@@ -1,17 +1,21 @@
 """The mock answers with the shape of /api/dcim/devices/, and like NetBox it ignores a filter that it does not know."""
 
 import json
+import ssl
 import threading
+from contextlib import ExitStack
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from types import SimpleNamespace
 from typing import ClassVar
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
+import urllib3
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.onboarding.lists.netbox import read_netbox
+from tests.support.core.repository.servers import Authority
 
 TOKEN = {"NETBOX_TOKEN": "0123456789abcdef"}
 MAX_PAGE_SIZE = 2
@@ -103,6 +107,23 @@ def _forget_requests():
 
 def list_names(url, **options):
     return [device.name for device in read_netbox(url, (), TOKEN, **options).devices]
+
+
+def test_a_ca_of_the_site_is_accepted_without_a_key_usage_once_it_is_trusted(url, tmp_path, monkeypatch):
+    authority = Authority(has_key_usage=False)
+    (tmp_path / "ca.crt").write_bytes(authority.pem)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(authority.issue(tmp_path))
+    monkeypatch.setattr(urllib3.util.ssl_, "VERIFY_X509_STRICT", ssl.VERIFY_X509_STRICT)
+    with HTTPServer(("127.0.0.1", 0), NetBox) as server, ExitStack() as stack:
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        stack.callback(server.shutdown)
+        secure = f"https://localhost:{server.server_port}/netbox"
+
+        refuse(secure)
+        monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(tmp_path / "ca.crt"))
+        assert list_names(secure) == list_names(url)
 
 
 def refuse(url, **options):
