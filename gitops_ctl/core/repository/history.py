@@ -8,6 +8,7 @@ Committer times only order the walk. Wrong times make it slower, never less stri
 """
 
 import heapq
+import itertools
 from collections.abc import Iterable, Sequence
 from typing import Final
 
@@ -22,6 +23,8 @@ _ONE_SIDE: Final = (_LEFT, _RIGHT)
 _BOTH: Final = _LEFT | _RIGHT
 _BELOW: Final = 4
 """Marks ancestors of a known common ancestor."""
+_EXTRA_COMMITS: Final = 16
+"""How far a walk goes on after its end, to correct for equal or wrong committer times."""
 
 
 def list_first_parents(store: ObjectStore, tip: str, *, stop: str) -> tuple[str, ...]:
@@ -121,7 +124,9 @@ def list_commits_between(store: ObjectStore, old: str, new: str) -> tuple[str, .
         raise _unavailable_error(old)
     if line := _list_linear_range(store, old, new):
         return line
-    marks = _AncestryWalk(store).mark_ancestors((new,), (old,))
+    walk = _AncestryWalk(store)
+    marks = walk.mark_ancestors((new,), (old,))
+    walk.mark_further()
     included = {commit for commit, mark in marks.items() if mark == _LEFT}
     return _sort_parents_first(store, new, included) if new in included else ()
 
@@ -196,6 +201,20 @@ class _AncestryWalk:
             for parent in links.parents:
                 self._mark(parent, inherited)
         return self.marks
+
+    def mark_further(self) -> None:
+        """Go on below the common ancestors. With equal or wrong times, one side can pass them and mark theirs alone."""
+        # A commit without parents would be rejected, so it is worth the whole history to know that it is new.
+        is_whole = any(mark == _LEFT and not self._store.links(commit).parents for commit, mark in self.marks.items())
+        for _ in itertools.count() if is_whole else range(_EXTRA_COMMITS):
+            if not self._heap:
+                return
+            _, commit = heapq.heappop(self._heap)
+            self._pending.discard(commit)
+            if (links := _find_links(self._store, commit)) is None:
+                continue
+            for parent in links.parents:
+                self._mark(parent, _BOTH | _BELOW)
 
     def _mark(self, commit: str, flags: int) -> None:
         known = self.marks.get(commit, 0)

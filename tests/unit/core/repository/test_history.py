@@ -236,3 +236,18 @@ def test_a_merge_without_a_date_needs_no_more_history_than_any_other(merge):
     parents = {"2": ("1",), "3": ("2",), "4": ("2",), merge: ("3", "4")}
     store = ShallowHistory(parents, times={"2": 2, "3": 3, "4": 4, merge: 0}, held=set(parents))
     assert list_commits_between(store, "3", merge) == ("4", merge)
+
+
+@pytest.mark.parametrize("length", [1, 40])
+def test_a_slow_clock_brings_no_older_commit_into_the_range_of_a_merge(repo, open_store, length):
+    graph = Graph(repo)
+    graph.commit("c0", time=100)
+    for number in range(1, length):
+        graph.commit(f"c{number}", f"c{number - 1}", time=100 + number)
+    graph.commit("side", f"c{length - 1}", time=200)
+    graph.commit("main", f"c{length - 1}", time=0)
+    graph.commit("merge", "main", "side", time=201)
+
+    result = list_commits_between(open_store(repo), graph.ids["main"], graph.ids["merge"])
+
+    assert graph.names(result) == ["side", "merge"]
