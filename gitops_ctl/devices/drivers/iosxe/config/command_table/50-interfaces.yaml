@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $interface_blocks:
   - &routed
     description: description | {.}
@@ -265,7 +266,7 @@ interfaces:
   loopbacks: {$mode: "interface Loopback{id}", <<: *routed, source_templates: *source_templates}
   port_channels:
     $mode: interface Port-channel{id}
-    <<: [*mop, *switched, *routed]
+    <<: [*routed, *switched, *mop]
     min_links: port-channel min-links | {.}
     lacp_max_bundle: lacp max-bundle | {.}
     network_access_control: {access_session_monitor: ~access-session monitor}
@@ -296,7 +297,7 @@ interfaces:
     $mode: interface {type}{id}
     $when: managed!=false
     $permanent: id!~\.
-    <<: [*mop, *switched, *routed]
+    <<: [*routed, *switched, *mop]
     media_type: media-type | {.}
     crypto_map: crypto map | {.}
     speed: speed | {.}
@@ -383,16 +384,16 @@ interfaces:
   vlans:
     $mode: interface Vlan{id}
     $permanent: id=1
-    <<: [*mop, *routed]
+    <<: [*routed, *mop]
     mac_address: mac-address | {.}
     autostate: ~autostate
   bdis:
     $mode: interface BDI{id}
-    <<: [*mop, *basic]
+    <<: [*basic, *mop]
     mac_address: mac-address | {.}
     ip_mtu: ip mtu | {.}
     hsrp: *hsrp
-  virtual_port_groups: {$mode: "interface VirtualPortGroup{id}", <<: [*mop, *basic]}
+  virtual_port_groups: {$mode: "interface VirtualPortGroup{id}", <<: [*basic, *mop]}
   nves:
     $mode: interface nve{id}
     description: description | {.}

@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $bgp_blocks:
   - &bgp_session
     remote_as: neighbor {ip} remote-as | {.}
@@ -138,7 +139,7 @@ $igp_blocks:
     neighbors: {$command: "neighbor {ip} {interface_type}{interface_id}"}
     nsf: ~nsf
   - &eigrp_classic
-    <<: [*eigrp_ipv4, *eigrp_topology, *passive_interfaces, *eigrp]
+    <<: [*eigrp, *passive_interfaces, *eigrp_topology, *eigrp_ipv4]
     bfd_all_interfaces: bfd all-interfaces
   - &eigrp_interface
     $mode: af-interface {name}
@@ -179,7 +180,7 @@ routing:
       $inner:
         $mode: address-family ipv4 unicast [vrf {vrf}] autonomous-system {autonomous_system}
         $exit: exit-address-family
-        <<: [*eigrp_ipv4, *eigrp]
+        <<: [*eigrp, *eigrp_ipv4]
         af_interfaces:
           <<: *eigrp_interface
           summary_addresses: {$command: "summary-address {ip} {mask} || [leak-map {leak_map}]"}
@@ -187,7 +188,7 @@ routing:
   ipv6_eigrp_processes:
     - $when: "!name"
       $mode: ipv6 router eigrp {autonomous_system}
-      <<: [*passive_interfaces, *eigrp]
+      <<: [*eigrp, *passive_interfaces]
     - $within: router eigrp {name}
       $inner:
         $mode: address-family ipv6 unicast autonomous-system {autonomous_system}

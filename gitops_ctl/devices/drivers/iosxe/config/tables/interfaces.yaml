@@ -1,4 +1,5 @@
 # Where a key has a second row for the entry around its leaf, that row lets an imported entry leave with the key.
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $blocks:
   missing: &missing {$unsupported: the YANG model has no such setting on this type of interface}
 
@@ -371,7 +372,7 @@ $blocks:
 
   # Ethernet ports, port channels and their subinterfaces.
   port: &port
-    <<: [*routed, *gateway]
+    <<: [*gateway, *routed]
     encapsulation_dot1q_vlan_id: encapsulation/dot1Q/vlan-id
     +encapsulation_dot1q_native: {$to: encapsulation/dot1Q/native, $when: encapsulation_dot1q_vlan_id}
     nbar_protocol_discovery: ip/nbar/protocol-discovery
@@ -393,7 +394,7 @@ $blocks:
 
   # Ethernet ports and port channels.
   switched: &switched
-    <<: [*port, *mop]
+    <<: [*mop, *port]
     negotiation_auto: negotiation/auto
     +storm_control: *storm_control
     +flowcontrol_receive: flowcontrol/receive
@@ -571,7 +572,7 @@ ethernets:
   $list: "{type:@ethernet}[name={id}]"
   $when: managed!=false
   $permanent: id!~\.
-  <<: [*ethernet, *switched]
+  <<: [*switched, *ethernet]
   subinterfaces:
     $list: ../{^type:@ethernet}[name={id}]
     $prefix: "{^id}."
@@ -607,7 +608,7 @@ port_channels:
 vlans:
   $list: Vlan[name={id}]
   $permanent: id=1
-  <<: [*routed, *gateway, *mop]
+  <<: [*mop, *gateway, *routed]
   type: {$ignore: the type is always Vlan}
   snmp_trap_link_status: *missing
   autostate: autostate

@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $blocks:
   ipv4_transport: &ipv4 {$list: "host/ipv4-host-transport-list[ipv4-host={ip}]"}
   ipv4_vrf_transport: &ipv4_vrf {$list: "host/ipv4-host-vrf-transport-list[ipv4-host={ip}][vrf={vrf}]"}
@@ -56,15 +57,15 @@ hosts:
     $when: "ip~: && !vrf && !transport_udp_ports && !transport_tcp_ports && !transport_tls_ports"
   - $list: host/ipv6/ipv6-host-vrf-list[ipv6-host={ip}][vrf={vrf}]
     $when: "ip~: && vrf && !transport_udp_ports && !transport_tcp_ports && !transport_tls_ports"
-  - {<<: [*ipv4, *udp], $when: "ip!~: && !vrf && transport_udp_ports"}
-  - {<<: [*ipv4, *tcp], $when: "ip!~: && !vrf && transport_tcp_ports"}
-  - {<<: [*ipv4, *tls], $when: "ip!~: && !vrf && transport_tls_ports"}
-  - {<<: [*ipv4_vrf, *udp], $when: "ip!~: && vrf && transport_udp_ports"}
-  - {<<: [*ipv4_vrf, *tcp], $when: "ip!~: && vrf && transport_tcp_ports"}
-  - {<<: [*ipv4_vrf, *tls], $when: "ip!~: && vrf && transport_tls_ports"}
-  - {<<: [*ipv6, *udp], $when: "ip~: && !vrf && transport_udp_ports"}
-  - {<<: [*ipv6, *tcp], $when: "ip~: && !vrf && transport_tcp_ports"}
-  - {<<: [*ipv6, *tls], $when: "ip~: && !vrf && transport_tls_ports"}
-  - {<<: [*ipv6_vrf, *udp], $when: "ip~: && vrf && transport_udp_ports"}
-  - {<<: [*ipv6_vrf, *tcp], $when: "ip~: && vrf && transport_tcp_ports"}
-  - {<<: [*ipv6_vrf, *tls], $when: "ip~: && vrf && transport_tls_ports"}
+  - {<<: [*udp, *ipv4], $when: "ip!~: && !vrf && transport_udp_ports"}
+  - {<<: [*tcp, *ipv4], $when: "ip!~: && !vrf && transport_tcp_ports"}
+  - {<<: [*tls, *ipv4], $when: "ip!~: && !vrf && transport_tls_ports"}
+  - {<<: [*udp, *ipv4_vrf], $when: "ip!~: && vrf && transport_udp_ports"}
+  - {<<: [*tcp, *ipv4_vrf], $when: "ip!~: && vrf && transport_tcp_ports"}
+  - {<<: [*tls, *ipv4_vrf], $when: "ip!~: && vrf && transport_tls_ports"}
+  - {<<: [*udp, *ipv6], $when: "ip~: && !vrf && transport_udp_ports"}
+  - {<<: [*tcp, *ipv6], $when: "ip~: && !vrf && transport_tcp_ports"}
+  - {<<: [*tls, *ipv6], $when: "ip~: && !vrf && transport_tls_ports"}
+  - {<<: [*udp, *ipv6_vrf], $when: "ip~: && vrf && transport_udp_ports"}
+  - {<<: [*tcp, *ipv6_vrf], $when: "ip~: && vrf && transport_tcp_ports"}
+  - {<<: [*tls, *ipv6_vrf], $when: "ip~: && vrf && transport_tls_ports"}

@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $blocks:
   peer: &peer
     key: key
@@ -36,8 +37,8 @@ authentication_keys:
   trusted: /ntp/trusted-key[number={number}]
 # YANG has no source interface for an association in a VRF.
 servers:
-  - {$list: "server/server-list[ip-address={ip}]", $when: "!vrf", <<: [*server, *source]}
+  - {$list: "server/server-list[ip-address={ip}]", $when: "!vrf", <<: [*source, *server]}
   - {$list: "server/vrf[name={vrf}]/server-list[ip-address={ip}]", <<: *server}
 peers:
-  - {$list: "peer/server-list[ip-address={ip}]", $when: "!vrf", <<: [*peer, *source]}
+  - {$list: "peer/server-list[ip-address={ip}]", $when: "!vrf", <<: [*source, *peer]}
   - {$list: "peer/vrf[name={vrf}]/server-list[ip-address={ip}]", <<: *peer}

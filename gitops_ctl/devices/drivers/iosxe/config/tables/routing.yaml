@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $blocks:
   - &next_hop
     $atomic: true
@@ -124,12 +125,12 @@ $blocks:
     +remove_private_as: remove-private-as
     +weight: weight
   - &bgp_unicast_policy
-    <<: [*bgp_policy, *bgp_filters]
+    <<: [*bgp_filters, *bgp_policy]
   - &bgp_next_hop
     +next_hop_self: next-hop-self
     +next_hop_self_all: next-hop-self/all
   - &bgp_vpn_policy
-    <<: [*bgp_policy, *bgp_next_hop]
+    <<: [*bgp_next_hop, *bgp_policy]
     route_maps: *bgp_route_maps
   - &bgp_network
     $atomic: true
@@ -238,7 +239,7 @@ $blocks:
       $shared: true
       $also: {$to: interface, $value: "{interface_type}{interface_id}"}
   - &eigrp_classic
-    <<: [*eigrp_ipv4, *passive_interfaces]
+    <<: [*passive_interfaces, *eigrp_ipv4]
     auto_summary: auto-summary
     +bfd_all_interfaces: bfd/all-interfaces
     +maximum_paths: maximum-paths
@@ -437,7 +438,7 @@ bgp:
   router_id_interface_id: bgp/router-id/interface/{router_id_interface_type:@interface}
   peer_session_templates:
     $list: template/peer-session[name={template_name}]
-    <<: [*bgp_session, *bgp_session_options]
+    <<: [*bgp_session_options, *bgp_session]
   template_peer_policies:
     $list: template/peer-policy[name={name}]
     send_community: send-community/send-community-where
@@ -453,7 +454,7 @@ bgp:
     <<: *bgp_neighbor
   neighbors:
     $list: neighbor[id={ip}]
-    <<: [*bgp_neighbor, *bgp_session_options]
+    <<: [*bgp_session_options, *bgp_neighbor]
     fall_over_default_enable: fall-over/default/enable
     log_neighbor_changes: log-neighbor-changes
     peer_group: peer-group/peer-group-name
@@ -486,13 +487,13 @@ bgp:
         +ospf: {$list: "ospf[id={process_id}]", metric: non-vrf/metric, route_map: non-vrf/route-map}
       +peer_groups:
         $list: ipv4-unicast/peer-group/neighbor[id={name}]
-        <<: [*bgp_filters, *bgp_next_hop]
+        <<: [*bgp_next_hop, *bgp_filters]
         send_community: send-community/send-community-where
         route_reflector_client: route-reflector-client
         soft_reconfiguration: soft-reconfiguration
       neighbors:
         $list: ipv4-unicast/neighbor[id={ip}]
-        <<: [*bgp_unicast_policy, *bgp_next_hop]
+        <<: [*bgp_next_hop, *bgp_unicast_policy]
         inherit_peer_policy: inherit/peer-policy
       vrfs:
         $list: ../../with-vrf/ipv4[af-name=unicast]/vrf[name={vrf}]
@@ -508,7 +509,7 @@ bgp:
         redistribute: {$at: ipv4-unicast/redistribute-vrf, <<: *bgp_redistribute_ipv4}
         neighbors:
           $list: ipv4-unicast/neighbor[id={ip}]
-          <<: [*bgp_unicast_policy, *bgp_neighbor]
+          <<: [*bgp_neighbor, *bgp_unicast_policy]
           log_neighbor_changes: {$to: log-neighbor-changes/disable, $value: "{.:true=false|false=true}"}
           ha_mode_graceful_restart: ha-mode/graceful-restart
           next_hop_self: next-hop-self
@@ -522,7 +523,7 @@ bgp:
       redistribute: *bgp_redistribute_ipv6
       neighbors:
         $list: ipv6-unicast/neighbor[id={ip}]
-        <<: [*bgp_unicast_policy, *bgp_next_hop]
+        <<: [*bgp_next_hop, *bgp_unicast_policy]
         route_maps:
           - $when: "!in_out"
             $list: route-map[inout={direction}]
@@ -590,7 +591,7 @@ eigrp_processes:
     af_interfaces: *eigrp_interface
   - $when: "!name"
     $list: ipv6/router/router-eigrp/eigrp[autonomous-system={autonomous_system}]
-    <<: [*eigrp, *passive_interfaces]
+    <<: [*passive_interfaces, *eigrp]
 
 isis_processes:
   $list: router/isis-container/isis[area-tag={area_tag}]

@@ -1,3 +1,4 @@
+# Of several merged mappings, PyYAML puts the keys of the last one first.
 $blocks:
   host: &host
     encryption: {$to: encryption, $writeonly: true}
@@ -44,13 +45,13 @@ contexts: {$items: "context[name={.}]"}
 hosts:
   - $list: host-config/ip-community[ip-address={ip}][community-or-user={community}]
     $when: "!vrf && !user"
-    <<: [*host, *community]
+    <<: [*community, *host]
   - $list: host-config/ip-community[ip-address={ip}][community-or-user={user}]
     $when: "!vrf"
     <<: *host
   - $list: host-config/ip-vrf-community[ip-address={ip}][vrf={vrf}][community-or-user={community}]
     $when: "!user"
-    <<: [*host, *community]
+    <<: [*community, *host]
   - $list: host-config/ip-vrf-community[ip-address={ip}][vrf={vrf}][community-or-user={user}]
     <<: *host
 snmp_communities:
