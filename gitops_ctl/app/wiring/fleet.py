@@ -1,6 +1,6 @@
 """Build the controllers of managed devices, their rollouts and their configurations, which share caches."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import partial
 
@@ -9,9 +9,9 @@ from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.app.iosxe_inventory import TopologyInventory
 from gitops_ctl.app.on_demand import run_together
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.devices.config.controller import ConfigController
-from gitops_ctl.devices.config.dependencies import ConfigDependencies
+from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforcement
 from gitops_ctl.devices.config.outages.guard import OutageGuard
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.controller import ManagedTopologyController
@@ -21,7 +21,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
-from gitops_ctl.workflows.changes.deleted_values import list_deleted_keys
+from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.workflows.crds import require_crd
 
 
@@ -117,6 +117,15 @@ def _build_rollouts(
     )
 
 
+def _list_deleted_keys(
+    shared: SharedDependencies, revision: AcceptedRevision, enforcements: Iterable[Enforcement]
+) -> dict[ObjectId, tuple[str, ...]]:
+    # It loads the drivers' modules, which a manager needs only when a switch is about to be enforced.
+    from gitops_ctl.workflows.changes.deleted_values import list_deleted_keys  # noqa: PLC0415
+
+    return list_deleted_keys(shared.reader.open_store, revision, enforcements)
+
+
 def _build_configs(shared: SharedDependencies, topology: ManagedTopologyController) -> ConfigController:
     """Build the controller of device configurations, and tell `topology` which Secrets its workers need."""
     guard = OutageGuard(shared.revisions, shared.reader.open_store, shared.reader.documents)
@@ -127,7 +136,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         list_unproposable=shared.reader.list_unproposable,
         list_earlier_commits=shared.reader.list_earlier_commits,
         find_network_edit=shared.reader.find_network_edit,
-        list_deleted_values=partial(list_deleted_keys, shared.reader.open_store),
+        list_deleted_values=partial(_list_deleted_keys, shared),
         read_outage_holds=guard.read_holds,
         get_expected_routes=guard.get_expected_routes,
         inventory=TopologyInventory(topology.caches, topology.options),
