@@ -83,7 +83,7 @@ def test_with_review_on_plan_proposes_nothing_and_approve_leads_to_the_review(ne
     network.run("commit", "--yes", "-m", "phones")
 
     refused = refuse(network, "approve", "phones", "--key", key, "--yes")
-    network.run(*find_hint(refused.err, "review"))
+    network.run(*find_hint(refused.err, "review"), "phones", "--key", key, "--yes")
 
     assert "phones" in network.git("show", "main:data/global.nac.yaml")
 

@@ -76,7 +76,9 @@ class GithubGateway:
     def _is_signed_by_app(self, bearer: str) -> bool:
         options: Any = {"verify_exp": False, "verify_iat": False}
         try:
-            claims = jwt.decode(bearer, self.key, algorithms=["RS256"], issuer=APP_ID, options=options)
+            claims = jwt.decode(
+                bearer, jwt.Key.load(self.key, "RS256"), algorithms=["RS256"], issuer=APP_ID, options=options
+            )
         except jwt.InvalidTokenError:
             return False
         now = self.clock.wall().timestamp()

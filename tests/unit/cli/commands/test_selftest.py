@@ -103,7 +103,7 @@ def test_write_needs_the_opt_in_on_a_device_without_a_timer(switches, capsys):
 
 
 async def test_nothing_is_locked_if_the_user_says_no(switches):
-    result = await run_cli(*build_command(switches, "--write"), typed="y\nn\n")
+    result = await run_cli(*build_command(switches, "--write"), typed="n\n")
 
     assert result.code == 130
     assert "Loopback59001" in result.err

@@ -82,7 +82,7 @@ async def test_the_epoch_follows_the_account_policies_and_nothing_else(monkeypat
     monkeypatch.setattr("gitops_ctl.devices.nodes.admission_check.build_probes", lambda _namespace: ())
 
     async def compute(kind: str = "policies", name: str = "accounts", **metadata: Any) -> str:
-        cluster: Any = Installed("gitops-ctl-config-status", "iosxeconfigs", "events")
+        cluster: Any = Installed(policy="")
         obj = await cluster.find(f"validatingadmission{kind}/gitops-ctl-device-{name}")
         obj["metadata"] = {**obj["metadata"], **metadata}
         return await verify_policies(cluster, "gitops-ctl-system")

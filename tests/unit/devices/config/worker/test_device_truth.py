@@ -381,7 +381,8 @@ def test_D26_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_de
 
 @BOTH_MODES
 @pytest.mark.slow
-def test_a_kill_between_two_stages_ends_with_all_of_the_change_or_none(tmp_path, mode):
+@pytest.mark.parametrize("history", [{}, {"history_sessions": 1}], ids=["no history", "history"])
+def test_a_kill_between_two_stages_ends_with_all_of_the_change_or_none(tmp_path, mode, history):
     async def scenario(rig, index):
         first, tunnel = rig.read_xml(), {"name": 5, "tunnel_mode_gre_multipoint": True, "tunnel_key": 4711}
         writes = ("after edit-config", "after commit")
@@ -393,12 +394,20 @@ def test_a_kill_between_two_stages_ends_with_all_of_the_change_or_none(tmp_path,
         assert rig.is_killed
         rig.on_point = lambda _point: None
         await rig.restart(after_s=1)
+        if mode is not CONFIRMED_COMMIT and not history and index == 1:
+            # Nothing tells the first stage from a colleague's trial, so the change is completed and not saved.
+            await rig.wait_for_reason("UnsavedChangeByHand", within_s=400)
+            await rig.wait_for(lambda status: status["outcome"]["result"] == "Applied", within_s=400)
+            assert ("4711" in rig.read_xml(), rig.read_xml("startup")) == (True, first)
+            return
         await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=400)
         assert rig.read_xml() == rig.read_xml("startup")
         assert "4711" in rig.read_xml() or rig.read_xml() == first
 
     for index in range(1, 6 if mode is CONFIRMED_COMMIT else 3):
-        run_with_worker(tmp_path / str(index), lambda rig, index=index: scenario(rig, index), capabilities=mode)
+        run_with_worker(
+            tmp_path / str(index), lambda rig, index=index: scenario(rig, index), capabilities=mode, **history
+        )
 
 
 def test_a_reply_that_comes_only_after_the_rollback_is_a_lost_management_path(tmp_path):

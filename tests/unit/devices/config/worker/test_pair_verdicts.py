@@ -8,7 +8,7 @@ from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite, LiveWrites
 from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.network.reader import read_network
 from gitops_ctl.devices.config.worker.network.scope import SiteMap
@@ -52,6 +52,7 @@ def build_neighbors(name, writers, clock, *, is_group):
             directory=directory, find_any_context=lambda _key: context, list_served=list, others=None
         ),
         other_workers=None,
+        writes=LiveWrites(),
         worker=SimpleNamespace(clock=clock, namespace="campus"),
         site_maps=SimpleNamespace(build=lambda *_devices, **_options: SiteMap({}, dict.fromkeys(writers, ""))),
     )
