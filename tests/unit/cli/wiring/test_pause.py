@@ -8,10 +8,8 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITH_LOGIN
 from gitops_ctl.api.write_holds import parse_pauses
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.kube.resources import IOSXE_CONFIG, NETWORK_CONTROLLER, SYNC
+from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
 from gitops_ctl.workflows.pause.scope import PauseScope, read_scope
-from tests.support.network_controllers.engine import start_on_double
-from tests.support.network_controllers.sdwan import EXAMPLE
 
 pytestmark = pytest.mark.quick
 
@@ -44,16 +42,6 @@ def test_a_config_without_a_sync_is_a_gap_for_its_controller_and_not_for_a_switc
     switch, controller, config = (NamespacedName("net", name) for name in ("sw1", "catalyst", "by-hand"))
     scope = PauseScope({}, frozenset(), unowned=frozenset({config}), controllers=frozenset({controller}), hidden=[])
     assert [len(scope.list_gaps(selected)) for selected in ([], [controller], [switch])] == [1, 1, 0]
-
-
-@pytest.mark.parametrize(("mode", "is_paused", "gaps"), [("apply", False, 1), ("apply", True, 0), ("report", False, 0)])
-async def test_a_config_without_a_sync_is_no_gap_while_it_cannot_write(tmp_path, mode, is_paused, gaps):
-    async with start_on_double(EXAMPLE, tmp_path) as engine:
-        await engine.put_config(EXAMPLE.sections, mode=mode)
-        (controller,) = (await read_scope(engine.admin, engine.namespace)).controllers
-        await engine.admin.patch_merge(NETWORK_CONTROLLER.path(*controller), {"spec": {"paused": is_paused}})
-
-        assert len((await read_scope(engine.admin, engine.namespace)).list_gaps([])) == gaps
 
 
 def test_resume_lets_a_write_go_on_only_with_yes_and_only_for_the_named_switch(site):

@@ -1,7 +1,6 @@
 """Render plugins: what they get, what they cannot reach, and how they fail."""
 
 import json
-import os
 import select
 import subprocess
 from base64 import b64decode
@@ -19,6 +18,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.sandbox import confinement
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
+from gitops_ctl.core.system.linux import pidfd_open
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render.plugins import PluginMissing
 from gitops_ctl.sync.render.programs import Programs
@@ -153,7 +153,7 @@ def test_a_plugin_reaches_no_file_process_or_socket_outside_its_copy(harness: Pl
 def test_no_process_outlives_a_plugin(harness: PluginHarness) -> None:
     harness.install("setsid sleep 600 > /dev/null 2>&1 & echo $! >&2; exit 1")
     pid = int(harness.fail().message.split()[3])
-    with suppress(ProcessLookupError), open(os.pidfd_open(pid), "rb") as process:
+    with suppress(ProcessLookupError), open(pidfd_open(pid), "rb") as process:
         assert select.select([process], [], [], 30)[0]
 
 
