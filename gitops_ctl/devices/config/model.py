@@ -286,7 +286,7 @@ class DeviceState:
         allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
         access: the digest of its identity, address and credential references.
         former_name: its name before `device rename`, or "".
-        other_release: why its worker gets no new grant; empty if that runs the manager's release.
+        other_release: says that its worker has reported another release than the manager's, or is empty.
         is_unreported: no worker has reported for it yet, so the release of its worker is unknown.
         neighbors: what it sees by CDP or LLDP, without phones; None unless that was read whole.
         out_of_band: those of them that it sees only on a management port.
@@ -310,6 +310,11 @@ class DeviceState:
     gateways: frozenset[str] | None = frozenset()
     is_remembered: bool = False
     sample: DeviceSample = field(default_factory=DeviceSample)
+
+    @property
+    def worker_obstacle(self) -> str:
+        """Why its worker gets no new grant; empty if that is known to run the manager's release."""
+        return "waiting for the first report of the network worker" if self.is_unreported else self.other_release
 
     def with_neighbors(self, device: JsonObject) -> Self:
         """Return a copy with the neighbors, aliases and gateways of a live CiscoDevice.

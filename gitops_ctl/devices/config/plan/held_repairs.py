@@ -39,7 +39,7 @@ class HeldRepairs:
         for config in self._asking:
             if _has_slot(config) or slots.describe_dead_obstacle(config.device, is_harmless=False):
                 continue
-            if self._fleet.get_device(config).other_release:
+            if self._fleet.get_device(config).worker_obstacle:
                 continue
             # A repair carries the new values of secrets too.
             if rotations.find_halt(config) or rotations.describe_wait(config, slots):

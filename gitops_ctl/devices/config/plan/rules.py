@@ -68,12 +68,13 @@ class GrantRules:
         return self._check_worker(config, decision) or decision
 
     def _check_worker(self, config: ConfigState, decision: GrantDecision | None) -> GrantDecision | None:
-        """Return the decision to wait if `decision` is a new grant for a worker of another release, or None."""
-        other_release = self._fleet.get_device(config).other_release
+        """Return the decision to wait if `decision` is a new grant for a worker of another or an unknown release."""
+        device = self._fleet.get_device(config)
         is_new = decision is None or (decision.state == "Granted" and not config.is_granted)
-        if other_release and is_new:
-            return GrantDecision("Waiting", GrantReason.WORKER_RELEASE_DIFFERS, other_release)
-        return None
+        if not (device.worker_obstacle and is_new):
+            return None
+        reason = GrantReason.PLAN_PENDING if device.is_unreported else GrantReason.WORKER_RELEASE_DIFFERS
+        return GrantDecision("Waiting", reason, device.worker_obstacle)
 
     def _decide_write(self, config: ConfigState, declaration: DeclaredConfig) -> GrantDecision | None:
         """Decide for a configuration that Git declares and enforces: by its plan, or by its outcome once it has one."""

@@ -101,8 +101,8 @@ class FleetUndo:
         granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so this device goes back")
         if has_slot and not is_waiting:
             return granted
-        if other_release := self._fleet.get_device(config).other_release:
-            return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; {other_release}")
+        if obstacle := self._fleet.get_device(config).worker_obstacle:
+            return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; {obstacle}")
         if not is_waiting:
             self.ready.append((config, granted))
         return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")

@@ -19,6 +19,17 @@ def test_it_gets_no_slot_until_it_is_replaced_and_the_other_devices_go_on():
     assert fleet.reconcile() == ["Admitted", "Completed"]
 
 
+def test_a_plan_that_arrives_before_the_first_report_of_the_worker_waits_for_it():
+    fleet = Fleet("a")
+    fleet.set_device("a", is_unreported=True)
+    assert fleet.reconcile() == ["PlanPending"]
+
+    fleet.set_device("a", is_unreported=False, other_release=OTHER)
+    assert fleet.reconcile() == [WAITS]
+    fleet.set_device("a", other_release="")
+    assert fleet.reconcile() == ["Canary"]
+
+
 def test_it_finishes_its_write_and_gets_neither_a_repair_nor_the_next_commit():
     fleet = Fleet("a")
     assert fleet.reconcile() == ["Canary"]
