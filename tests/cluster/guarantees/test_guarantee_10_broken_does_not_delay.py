@@ -5,12 +5,25 @@ A healthy push is measured twice in one test: alone, and beside what is broken.
 
 import secrets
 import time
+from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.support.cluster.controllers import PLATFORM, RunningControllers, config_map, people, running_controllers  # noqa: F401
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.canonical import digest_bytes
+from tests.support.cluster.controllers import (  # noqa: F401
+    ADMIN,
+    PLATFORM,
+    RunningControllers,
+    config_map,
+    people,
+    policy_text,
+    running_controllers,
+)
+from tests.support.core.repository.repositories import START, RepoBuilder
 from tests.support.core.repository.servers import silent_port
+from tests.support.trust.software_keys import SoftKey
 from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.ci]
@@ -65,24 +78,43 @@ async def test_guarantee_10_a_source_whose_server_never_answers(
     assert len(status.items) == 4
 
 
+def build_long_history(path: Path, count: int) -> tuple[Any, str]:
+    """Return the spec of a source with `count` signed changes and then an unsigned one, and the last signed commit."""
+    key = SoftKey.ed25519()
+    policy = policy_text({ADMIN: SoftKey.ed25519(), PLATFORM: key})
+    repo = RepoBuilder(path, author=f"{PLATFORM} <{PLATFORM}@example.net>")
+    root = repo.commit({POLICY_PATH: policy})
+    trees = [repo.tree(repo.commit({"site/base.yaml": config_map("base", value)})) for value in "ab"]
+
+    tip = root
+    for number in range(count):
+        person = f"{repo.author} {int(START.timestamp()) + 600 + number} +0000"
+        text = f"tree {trees[number % 2]}\nparent {tip}\nauthor {person}\ncommitter {person}\n\nchange\n"
+        tip = repo.signed_object(text.encode(), key)
+    repo.point("refs/heads/main", tip)
+    repo.commit({"x": "y"})
+
+    trust = {"root": {"commit": root, "policyDigest": digest_bytes(policy.encode())}}
+    return {"url": repo.url, "trust": trust}, tip
+
+
 @pytest.mark.parametrize("count", [2000, pytest.param(5000, marks=pytest.mark.soak)])
 async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
-    harness: RunningControllers, undisturbed_push_s: float, count: int
+    harness: RunningControllers, undisturbed_push_s: float, tmp_path: Path, count: int
 ) -> None:
-    harness.repo.git("checkout", "--quiet", "-b", "long")
-    harness.repo.line(count)
-    author = f"{PLATFORM} <{PLATFORM}@example.net>"
-    harness.repo.commit({"x": "y"}, author=author, signer=harness.keys[PLATFORM])
-    harness.repo.switch("main")
-    path = await neighbour(harness, "long", ref={"branch": "long"}, limits={"commitsPerPass": 200})
+    # Another repository, because sources that share a clone fetch in turn.
+    spec, last_signed = build_long_history(tmp_path / "long", count)
+    path = await neighbour(harness, "long", **spec, limits={"commitsPerPass": 200})
     await no_slower(harness, undisturbed_push_s)
 
-    async def evaluate() -> bool:
+    async def read_verdict() -> Any:
         obj: Any = await harness.admin.get(path)
-        conditions = obj.get("status", {}).get("conditions", ())
-        return any(item["type"] == "Ready" and item["reason"] == "Unsigned" for item in conditions)
+        status = obj.get("status", {})
+        reasons = {item["type"]: item["reason"] for item in status.get("conditions", ())}
+        return status if reasons.get("Ready") == "Unsigned" else None
 
-    await until(evaluate, what="the long one has its verdict, too", timeout_s=60)
+    status = await until(read_verdict, what="the long one has its verdict, too", timeout_s=300)
+    assert status["accepted"]["revision"] == last_signed
 
 
 async def test_guarantee_10_a_sync_that_fails_and_one_that_waits_for_it(

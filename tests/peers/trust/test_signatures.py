@@ -78,7 +78,7 @@ class Blob:
 
 
 def _plain(key: SshKey | SoftKey, **members: object) -> Callable[[bytes], Blob]:
-    line = key.line if isinstance(key, SoftKey) else ssh_line(key)
+    line = key.public if isinstance(key, SoftKey) else ssh_line(key)
     options = 'namespaces="git"' + (",verify-required" if members.get("requireUserVerification") else "")
     return lambda signature: Blob(signature, f"ann {options} {line}", {"ssh": line, **members})
 

@@ -47,7 +47,7 @@ def signed_history(path: Path, *, commits: int, files: int = 50) -> TrustScenari
 def _policy(ssh: SoftKey, openpgp: pysequoia.Tsk) -> str:
     public = pysequoia.Cert.from_bytes(bytes(openpgp))
     certificate = {"fingerprint": public.fingerprint.upper(), "certificate": str(public)}
-    people = [person("ann", {"ssh": ssh.line}), person("bob", {"openpgp": certificate})]
+    people = [person("ann", {"ssh": ssh.public}), person("bob", {"openpgp": certificate})]
     return policy_text(people, roles={"author": ["ann", "bob"], "approver": ["bob"], "admin": ["ann"]})
 
 

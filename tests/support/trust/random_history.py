@@ -75,7 +75,7 @@ class History:
         """The root: a random policy, and a few files."""
         rules = self.draw.sample(RULES, self.draw.randint(0, 4))
         rules.insert(self.draw.randint(0, len(rules)), self.draw.choice((BROAD[0], *BROAD)))
-        people = [person(name, {"ssh": key.line}) for name, key in zip(("ann", "bob"), self.keys, strict=True)]
+        people = [person(name, {"ssh": key.public}) for name, key in zip(("ann", "bob"), self.keys, strict=True)]
         self.policy = policy_text(people, roles={"author": ["ann"], "other": ["bob"]}, rules=[_TRUST, *rules])
         for path in self.draw.sample(PATHS, 4):
             self._write(path, [_document(self.draw) for _ in range(self.draw.choice((1, 1, 2)))])

@@ -69,7 +69,7 @@ class SoftKey:
         return cls(name.decode(), blob, sign_raw, application, flags)
 
     @property
-    def line(self) -> str:
+    def public(self) -> str:
         return f"{self.type} {base64.b64encode(self.key_blob).decode()}"
 
     def signature(self, payload: bytes, *, namespace: bytes = b"git", hash_name: bytes = b"sha512") -> bytes:

@@ -22,9 +22,9 @@ def keys() -> dict[str, SoftKey]:
 @pytest.fixture
 def proposer_scenario(tmp_path: Path, keys: dict[str, SoftKey]) -> TrustScenario:
     policy = policy_text(
-        [person(name, {"ssh": keys[name].line}) for name in ("ann", "adm")],
+        [person(name, {"ssh": keys[name].public}) for name in ("ann", "adm")],
         roles={"author": ["ann"], "approver": ["ann"], "admin": ["adm"]},
-        proposers=[{"name": "robot", "keys": [{"ssh": keys["robot"].line}], "paths": ["clusters/**"]}],
+        proposers=[{"name": "robot", "keys": [{"ssh": keys["robot"].public}], "paths": ["clusters/**"]}],
     )
     return TrustScenario.begin(tmp_path / "repo", policy)
 

@@ -202,7 +202,7 @@ def test_weak_and_unknown_ssh_keys_are_rejected(team: Team, tmp_path: Path) -> N
     weak = SshKey.generate(tmp_path, type="rsa", bits=2048)
     assert "at least 3072 bits" in refused(_with_people(team, person("bob", weak)))
     soft = SoftKey.ed25519()
-    renamed = soft.line.replace("ssh-ed25519", "ssh-rsa", 1)
+    renamed = soft.public.replace("ssh-ed25519", "ssh-rsa", 1)
     assert "it declares ssh-rsa" in refused(_with_people(team, person("bob", {"ssh": renamed})))
 
 

@@ -49,7 +49,7 @@ def test_each_accepted_key_type_verifies_only_what_it_signed(tmp_path, kind: str
 def test_a_security_key_needs_presence_and_where_asked_verification(make, flags, must_verify, verdict) -> None:
     key = make()
     key.flags = flags
-    ring = ring_of(person("ann", {"ssh": key.line, "requireUserVerification": must_verify}))
+    ring = ring_of(person("ann", {"ssh": key.public, "requireUserVerification": must_verify}))
     assert verdict_on(PAYLOAD, key.sign(PAYLOAD), ring) == verdict
     assert verdict_on(PAYLOAD + b"x", key.sign(PAYLOAD), ring) == "BadSignature"
 
@@ -57,7 +57,7 @@ def test_a_security_key_needs_presence_and_where_asked_verification(make, flags,
 def test_the_application_of_a_security_key_is_part_of_its_identity() -> None:
     key = SoftKey.ed25519(security_key=True)
     other = SoftKey(key.type, key.key_blob.replace(b"ssh:", b"web:"), key.sign_raw, b"web:")
-    assert verdict_on(PAYLOAD, other.sign(PAYLOAD), ring_of(person("ann", {"ssh": key.line}))) == "UnknownSigner"
+    assert verdict_on(PAYLOAD, other.sign(PAYLOAD), ring_of(person("ann", {"ssh": key.public}))) == "UnknownSigner"
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +67,7 @@ def soft_key() -> SoftKey:
 
 @pytest.fixture(scope="module")
 def ring(soft_key: SoftKey) -> KeyRing:
-    return ring_of(person("ann", {"ssh": soft_key.line}))
+    return ring_of(person("ann", {"ssh": soft_key.public}))
 
 
 @pytest.mark.parametrize("name", [b"sha256", b"sha512"])
@@ -86,7 +86,7 @@ def test_another_namespace_is_a_bad_signature(soft_key: SoftKey, ring: KeyRing, 
 
 
 def test_a_key_whose_namespaces_leave_out_git_signs_no_commit(soft_key: SoftKey) -> None:
-    keys = ring_of(person("ann", {"ssh": soft_key.line, "namespaces": ["file"]}))
+    keys = ring_of(person("ann", {"ssh": soft_key.public, "namespaces": ["file"]}))
     assert verdict_on(PAYLOAD, soft_key.sign(PAYLOAD), keys) == "BadSignature"
 
 
