@@ -42,6 +42,8 @@ RUN cp /usr/share/base-passwd/passwd.master /etc/passwd && cp /usr/share/base-pa
 CMD ["sleep", "infinity"]
 """
 _BASE_KEY = hashlib.sha256(f"{_SUITE} {_BASE_PACKAGES} {_BASE}".encode()).hexdigest()[:12]
+# The last one is off where the mirror is a snapshot, whose index has expired. Signatures are checked either way.
+_APT_OPTIONS = ("Acquire::http::Proxy", "Acquire::https::Proxy", "Acquire::Check-Valid-Until")
 _BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 
 
@@ -163,13 +165,13 @@ async def export_release(target: Path) -> None:
 
 
 async def _list_apt_settings() -> list[str]:
-    """Return this machine's Debian mirror and proxies as arguments of mmdebstrap."""
+    """Return this machine's Debian mirror, and its settings for that mirror, as arguments of mmdebstrap."""
     mirrors = await run("apt-get", "indextargets", "--format=$(REPO_URI)", "Label: Debian")
-    proxies = await run("apt-config", "dump", "--no-empty", "Acquire::http::Proxy", "Acquire::https::Proxy")
+    options = await run("apt-config", "dump", "--no-empty", *_APT_OPTIONS)
     settings = []
     if addresses := mirrors.split():
         settings.append(f"deb {addresses[0]} {_SUITE} main")
-    return settings + [f"--aptopt={line}" for line in proxies.splitlines()]
+    return settings + [f"--aptopt={line}" for line in options.splitlines()]
 
 
 def _get_cache() -> Path:
