@@ -7,6 +7,7 @@ from contextlib import asynccontextmanager
 import pytest
 import yaml
 
+from gitops_ctl import __version__
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, POLICY_PATH
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.metrics import measure_configs
@@ -32,6 +33,14 @@ pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(200), pyt
 
 HALL = "topology.cisco.vk/hall"
 VERBS = '  - {paths: ["site/**"], verbs: [topology, enforce, secret, unconfirmed, mass-removal], roles: [platform-author-role]}\n'
+WORKER_REPORT = {
+    "podUID": "worker",
+    "release": __version__,
+    "observedRevision": DIGEST,
+    "materialValid": True,
+    "loadedAt": "2027-01-01T00:00:00Z",
+    "journal": {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"},
+}
 SECRET_REF = {"pointer": "/system/enable_secret", "name": "enable", "key": "secret"}
 
 
@@ -82,6 +91,10 @@ class Site:
                 sending.cancel()
 
     async def report(self, name, **status):
+        """Write the status of a configuration. As with the real worker, its device then has a report too."""
+        device_path = f"/apis/cisco.vk/v1alpha1/namespaces/{self.namespace}/ciscodevices/{name}"
+        await self.until_found(device_path)
+        await self.admin.patch_merge(device_path, {"status": {"workerReport": WORKER_REPORT}}, subresource="status")
         await self.admin.patch_merge(self.path(name), {"status": status}, subresource="status")
 
     async def until_grant(self, name, **desired):
