@@ -22,6 +22,7 @@ class FollowedDevice:
         users: named in the notifications that no read has followed yet.
         started_at, late_users: the start of the last read, and those of `users` that were named after it.
         changes: the number of changes that the worker did not make.
+        other_notifications: the number of notifications that named another user than the worker's.
         changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
         has_missed_write: no read has followed an earlier write either, or this one was interrupted.
@@ -44,6 +45,7 @@ class FollowedDevice:
     started_at: datetime | None = None
     late_users: set[str] = field(default_factory=set)
     changes: int = 0
+    other_notifications: int = 0
     changed_by: tuple[str, ...] | None = None
     write: WriteRecord | None = None
     has_missed_write: bool = False

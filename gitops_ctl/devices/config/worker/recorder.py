@@ -133,6 +133,10 @@ class HistoryRecorder:
     def count_changes(self, name: str) -> int:
         return followed.changes if (followed := self._devices.get(name)) else 0
 
+    def count_other_notifications(self, name: str) -> int:
+        """Return how often the device has named another user for a change. Unlike `count_changes`, it needs no read."""
+        return followed.other_notifications if (followed := self._devices.get(name)) else 0
+
     def get_login_failure(self, name: str) -> ConfigBlocked | None:
         """Return why no new login succeeded after the session with a device ended; None once the device answers."""
         return followed.login_failure if (followed := self._devices.get(name)) else None
@@ -479,6 +483,8 @@ class HistoryRecorder:
             while True:
                 user = clean_text(await session.wait_for_change())
                 followed.note_user(user)
+                if user not in ("", device.endpoint.login.username):
+                    followed.other_notifications += 1
                 followed.reader.trigger()
 
         try:

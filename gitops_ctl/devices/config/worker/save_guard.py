@@ -7,6 +7,9 @@ back or not saved sets the device's flag too, so `status.byHand.ownDigest` remem
 
 A device tells nobody that it was saved. So its flag is read for as long as the history has newer changes by hand than
 `status.byHand.savedEntry`, which moves on once the flag says that all is saved.
+
+The decision is made under the device's lock, but the save cannot hold that. The side effects of a write and of its CLI
+blocks appear in the same seconds, so no read tells a trial from them. The user in a notification does.
 """
 
 import asyncio
@@ -91,6 +94,12 @@ class SaveGuard:
             raise PlanOutdated
         return not changes
 
+    def count_other_notifications(self) -> int:
+        """Return how often the device has named another user for a change; 0 without a subscription."""
+        if self.recorder is None:
+            return 0
+        return self.recorder.count_other_notifications(self.device.context.key.name)
+
     def note_removals(self, paths: Sequence[NodePath]) -> None:
         """Remember what a write is about to remove. If it is interrupted, the history cannot tell who did that."""
         if self.recorder is not None:
@@ -103,7 +112,7 @@ class SaveGuard:
         known = self.store.status.by_hand or ChangesByHand()
         if outcome.saved:
             self._keep(known.model_copy(update={"own_digest": None}))
-        elif outcome.is_save_skipped and not known.unsaved:  # a recovery has found more than the write
+        elif outcome.is_save_skipped and not known.unsaved:  # the device may have more than the write
             self._keep(known.model_copy(update={"own_digest": known.own_digest or _NO_DIGEST}))
         elif outcome.result is TransactionResult.APPLIED and known.own_digest and not known.unsaved:
             with self.store.suppress(ConfigBlocked, action="read the unsaved configuration"):

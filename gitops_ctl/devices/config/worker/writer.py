@@ -107,6 +107,7 @@ class DeviceWriter:
         self._device = device
         self._record = record
         self._saves = saves
+        self._other_notifications = saves.count_other_notifications()
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
         self._lease = WriteLease(store, device, duration_s=record.confirm_timeout_s + LEASE_MARGIN_S)
@@ -200,6 +201,7 @@ class DeviceWriter:
         return replace(change, check=guard.enforced, check_read_s=guard.read_s)
 
     async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
+        self._other_notifications = self._saves.count_other_notifications()
         may_save = await self._saves.may_save(session, whole)
         if self._locked is not None:
             self._saves.note_removals(self._locked.steps.list_removed())
@@ -399,6 +401,7 @@ class DeviceWriter:
             on_note=self._transcripts.transcript.add_note,
             read_group=read_group,
             may_save=self._may_save,
+            is_changed_by_other=lambda: self._saves.count_other_notifications() != self._other_notifications,
             digest_content=self._digest_content,
         )
 

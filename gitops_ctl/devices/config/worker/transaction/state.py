@@ -81,6 +81,8 @@ class TransactionContext:
     """With `planned_from`: gets that whole read before anything is written."""
     may_save: Callable[[ConfigSession, Payload | None], Awaitable[bool]] | None = None
     """Is asked under the lock, before the edit, with all of running. A GitopsError counts as the session's."""
+    is_changed_by_other: Callable[[], bool] = bool
+    """Returns True if the device has named another user for a change since `may_save`. Is asked before each save."""
     digest_content: Callable[[Payload | None], str] | None = None
     """Digests a filtered read for a comparison with `planned_digest`. It is called in a thread."""
 

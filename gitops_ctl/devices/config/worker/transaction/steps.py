@@ -172,14 +172,8 @@ async def save_and_report(
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
 
-    if not state.options.write_startup or state.attempt.skips_save:
-        outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
-        return replace(outcome, is_save_skipped=state.attempt.skips_save)
-
-    if state.attempt.step is not TransactionStep.SAVING:
-        await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
     try:
-        await state.wait_while_busy(session.save_config)
+        is_saved = await _save(state, session)
     except NetconfRefused as refusal:
         message += f"; it is not saved and would be lost in a reload: {refusal.message}"
         reason = state.attempt.cause or TransactionReason.SAVE_FAILED
@@ -190,7 +184,26 @@ async def save_and_report(
         return state.keep_attempt(outcome)
 
     outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
-    return replace(outcome, saved=True)
+    return replace(outcome, saved=is_saved, is_save_skipped=state.attempt.skips_save)
+
+
+async def _save(state: TransactionState, session: ConfigSession) -> bool:
+    """Save to startup and return True, unless that is not wanted or could keep a trial. Raises NetconfRefused."""
+    if not state.options.write_startup or state.attempt.skips_save:
+        return False
+    if state.attempt.step is not TransactionStep.SAVING:
+        await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
+
+    # A device that is busy may be taking in what someone has just typed, so this is asked before each try.
+    async def save_unless_changed() -> bool:
+        if state.context.is_changed_by_other():
+            state.note("leaving out the save", cause="another user has changed the device during the write")
+            state.update(skips_save=True)
+            return False
+        await session.save_config()
+        return True
+
+    return await state.wait_while_busy(save_unless_changed)
 
 
 class DeviceBusy(Exception):

@@ -223,6 +223,63 @@ def test_a_trial_that_begins_after_the_plan_is_found_under_the_lock(tmp_path, se
     run_with_worker(tmp_path, scenario, history_sessions=sessions)
 
 
+def type_once_unlocked(rig, *lines):
+    """Type once the next write has released its locks. Its last read then takes a moment, as on a real switch."""
+
+    def on_point(point):
+        if point == "after is-syncing" and "after unlock" in rig.points:
+            rig.on_point = lambda _point: None
+            rig.delays["get-config"] = 0.1
+            type_by_hand(rig, *lines)
+
+    rig.points.clear()
+    rig.on_point = on_point
+
+
+@pytest.mark.parametrize("trial", [TRIAL, ("snmp-server location trial",)], ids=["in the written list", "elsewhere"])
+def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_path, trial):
+    async def scenario(rig):
+        await start(rig)
+        type_once_unlocked(rig, *trial)
+        await rig.declare(build_vlans(10, 20))
+        assert (await compare(rig), 20 in rig.read_vlans(), list_saved(rig)) == (HELD, True, {10})
+        assert "trial" in rig.read_xml()
+        assert all("(by colleague)" in name for name in (await rig.read_status())["byHand"]["unsaved"])
+
+        type_by_hand(rig, "no vlan 99", "no snmp-server location")
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_a_trial_that_begins_while_the_save_waits_for_the_switch_is_not_saved(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        rig.switch.inject(Fault("refuse", "save-config", tag="in-use", times=3))
+        rig.points.clear()
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(3)
+        assert "before save-config" in rig.points
+
+        type_by_hand(rig, *TRIAL)
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+def test_a_change_before_the_save_that_leaves_no_trial_only_delays_it(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        type_once_unlocked(rig, *TRIAL, "exit", "no vlan 99")
+        await rig.declare(build_vlans(10, 20))
+        await rig.clock.sleep(30)
+        assert (find_condition(await rig.read_status()).reason, list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
 @pytest.mark.ci
 @both_ways
 def test_a_recovery_does_not_save_the_trial(tmp_path, sessions):
