@@ -90,6 +90,8 @@ def _set_aside(
         if below is None:
             continue
         declared = desired.children.get(node_id) if desired else None
+        if declared is not None and declared.absent:
+            continue  # the write removes every word, so the preview has to list them, and the original to keep them
         record, _ = find_record(child, owned, mask)
 
         if below:

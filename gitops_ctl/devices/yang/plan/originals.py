@@ -195,6 +195,18 @@ def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> Conf
     return replace(node, children=children) if children else None
 
 
+def _merge_nodes(first: ConfigNode | None, second: ConfigNode) -> ConfigNode:
+    """Return `first` with the descendants of `second` that it lacks, and that no case of a choice in it rules out."""
+    if first is None:
+        return second
+
+    children = dict(first.children)
+    for node_id, child in second.children.items():
+        if not any(child.schema.excludes(other.schema) for other in first.children.values()):
+            children[node_id] = _merge_nodes(children.get(node_id), child)
+    return replace(first, children=children)
+
+
 def _load_original(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
     """Decode a saved original, and return the nodes from the root down to it.
 
@@ -246,6 +258,7 @@ class _OriginalsCollector:
     mask: SecretMask
     is_first: bool
     originals: dict[NodePath, Original] = field(default_factory=dict)
+    observed: ConfigNode | None = None
 
     def collect(self, edit: EditNode, owned: Ownership, trail: Trail) -> bool:
         """Save the device's values that an edit replaces below its node, to restore them later.
@@ -260,7 +273,7 @@ class _OriginalsCollector:
             if desired is not None and desired.restored:
                 continue
 
-            self._save_displaced(child, owned, trail)
+            self._save_removed(child, owned, trail)
             if observed is None:
                 is_changed |= _has_comparable(child) or not self.is_first
                 continue
@@ -276,13 +289,54 @@ class _OriginalsCollector:
                 self.save(secret_trail, desired.key, desired)
         return is_changed
 
-    def _save_displaced(self, edit: EditNode, parent_record: Ownership, parent_trail: Trail) -> None:
-        """Save what others have set in the cases of a choice that the device drops for this edit."""
-        if edit.desired is None:
+    def _save_removed(self, edit: EditNode, parent_record: Ownership, parent_trail: Trail) -> None:
+        """Save what others have set in the nodes that this edit takes away as a whole.
+
+        These are the cases of a choice that the device drops for it, and an owned node that the data sets to `false`.
+        """
+        desired = edit.desired
+        if desired is None:
             return
-        for node in edit.displaced:
-            if foreign := _keep_foreign(node, parent_record, self.mask):
-                self.save((*parent_trail, foreign), edit.desired.key)
+
+        removed = list(edit.displaced)
+        if desired.absent and not desired.secret and edit.observed is not None:
+            record = self._find_written_record(edit.observed, parent_record)
+            if record is not None and record.expected != UNKNOWN:
+                removed.append(edit.observed)
+
+        for node in removed:
+            path = build_path((*parent_trail, node), self.mask)
+            if path in self.originals and not self.originals[path].is_entry:
+                continue
+            if earlier := self._build_earlier(node, path, parent_record):
+                self.originals.pop(path, None)
+                self.save((*parent_trail, earlier), desired.key)
+
+    def _build_earlier(self, node: ConfigNode, path: NodePath, parent_record: Ownership) -> ConfigNode | None:
+        """Return a device's node as it would be without the data: what others have set, and the originals within it.
+
+        Those originals cannot be restored by themselves once the node is gone. None is used if one holds a secret,
+        because an earlier secret must not come back.
+        """
+        earlier = _keep_foreign(node, parent_record, self.mask)
+        within = [original for original in self.originals.values() if original.path[: len(path)] == path]
+        if self.observed is None or any(original.is_sealed for original in within):
+            return earlier
+
+        for original in within:
+            present = find_trail(self.observed, original.path, self.mask)
+            trail = _load_original(original, self.observed, present, self.mask)
+            if trail is None:
+                continue
+
+            *parents, restored = trail[len(path) - 1 :]
+            if original.is_entry:
+                entry_record = find_trail_record(present[len(path) - 1 :], parent_record, self.mask)
+                restored = _keep_owned(restored, entry_record or Ownership(), self.mask)
+            for parent in reversed(parents):
+                restored = replace(parent, children={restored.node_id: restored})
+            earlier = _merge_nodes(earlier, restored)
+        return earlier
 
     def _find_written_record(self, observed: ConfigNode, parent_record: Ownership) -> Ownership | None:
         """Return the record of a device's node, or None if the node still has the device's own value."""
@@ -414,7 +468,8 @@ def collect_originals(
     marks = [original for original in owned.originals if original.path in absences]
     originals = {original.path: original for original in (*known, *marks)}
 
-    collector = _OriginalsCollector(desired.mask, is_first=not owned.children, originals=originals)
+    is_first = not owned.children
+    collector = _OriginalsCollector(desired.mask, is_first=is_first, originals=originals, observed=edit.observed)
     collector.collect(edit, owned, ())
 
     for path, key in absences.items():

@@ -271,6 +271,42 @@ class PlanCases:
         imported = {path for path in first if path[-1] in IMPORTED}
         assert (list_values(device.snapshot()) | imported, device.record) == (first, "")
 
+    @pytest.mark.parametrize(
+        "steps",
+        [
+            [{"master": True}],
+            [{"master_stratum": 4}],
+            [{"master": True, "master_stratum": 4}],
+            [{"master": True}, {"master": True, "master_stratum": 4}],
+            [{"master_stratum": 4}, {"master": False}, {"master": True}],
+        ],
+        ids=["flag", "value", "both", "flag and then value", "off and on"],
+    )
+    def test_what_was_set_by_hand_below_an_owned_flag_is_restored_after_false(self, device, steps):
+        by_hand = {"ntp": {"master": True, "master_stratum": 3}}
+        device.edit_by_hand(by_hand)
+        for ours in (*steps, {"master": False}):
+            device.apply({"ntp": ours})
+        assert device.snapshot() == expect({})
+
+        device.apply({})
+        assert (device.snapshot(), device.record) == (expect(by_hand), "")
+
+    def test_false_lists_and_restores_a_word_that_got_its_key_later(self, device):
+        by_hand = {"snmp_server": {"traps": {"mpls_rfc_traffic_eng": True}}}
+        device.edit_by_hand(by_hand)
+        (removal,) = device.apply({"snmp_server": {"traps": {"mpls": False}}}).changes
+        assert removal.path.endswith("/mpls/rfc/traffic-eng")
+
+        device.apply({})
+        assert device.snapshot() == expect(by_hand)
+
+    def test_what_only_the_data_had_set_does_not_come_back_after_false(self, device):
+        device.apply({"ntp": {"master": True, "master_stratum": 4}})
+        device.apply({"ntp": {"master": False}})
+        device.apply({})
+        assert (device.snapshot(), device.record) == (expect({}), "")
+
     def test_an_imported_entry_is_deleted_also_after_it_was_changed(self, device):
         device.edit_by_hand(vlans({"id": 10, "name": "users"}))
         device.apply(vlans({"id": 10, "name": "users"}))
