@@ -7,7 +7,6 @@ from contextlib import asynccontextmanager
 import pytest
 import yaml
 
-from gitops_ctl import __version__
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, POLICY_PATH
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.metrics import measure_configs
@@ -24,6 +23,7 @@ from tests.support.cluster.controllers import ADMIN, PLATFORM, people, policy_te
 from tests.support.core.repository.forks import forked_children
 from tests.support.devices.config.configs import DIGEST, a_config, a_plan, an_outcome
 from tests.support.devices.nodes.admission_check import proven
+from tests.support.devices.nodes.fake_workers import build_worker_report
 from tests.support.devices.nodes.objects import NETWORK_ACCOUNT, device, policy_objects
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import TIMING
@@ -33,14 +33,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.ci, pytest.mark.timeout(200), pyt
 
 HALL = "topology.cisco.vk/hall"
 VERBS = '  - {paths: ["site/**"], verbs: [topology, enforce, secret, unconfirmed, mass-removal], roles: [platform-author-role]}\n'
-WORKER_REPORT = {
-    "podUID": "worker",
-    "release": __version__,
-    "observedRevision": DIGEST,
-    "materialValid": True,
-    "loadedAt": "2027-01-01T00:00:00Z",
-    "journal": {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"},
-}
+WORKER_REPORT = {**build_worker_report("worker", DIGEST), "loadedAt": "2027-01-01T00:00:00Z"}
 SECRET_REF = {"pointer": "/system/enable_secret", "name": "enable", "key": "secret"}
 
 

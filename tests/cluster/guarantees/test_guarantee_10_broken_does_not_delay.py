@@ -98,6 +98,7 @@ def build_long_history(path: Path, count: int) -> tuple[Any, str]:
     return {"url": repo.url, "trust": trust}, tip
 
 
+@pytest.mark.timeout(600)  # above the wait for the verdict, so that a hang ends with its message
 @pytest.mark.parametrize("count", [2000, pytest.param(5000, marks=pytest.mark.soak)])
 async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
     harness: RunningControllers, undisturbed_push_s: float, tmp_path: Path, count: int

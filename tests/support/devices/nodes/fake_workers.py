@@ -19,6 +19,17 @@ from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 Tree = dict[str, Any]
 
 
+def build_worker_report(pod_uid: str, revision: str) -> Tree:
+    """What a healthy network worker of this release reports, without `loadedAt`."""
+    return {
+        "podUID": pod_uid,
+        "observedRevision": revision,
+        "release": __version__,
+        "materialValid": True,
+        "journal": {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"},
+    }
+
+
 class FakeDeviceWorkers:
     """Both workers and their Pods.
 
@@ -171,13 +182,8 @@ class FakeDeviceWorkers:
 
     async def _report(self, device: Any, pod: Tree, versions: dict[str, str]) -> None:
         """The network plane reports what it loaded, when that changes."""
-        report = {
-            "podUID": pod["metadata"]["uid"],
-            "observedRevision": worker_revision(template_digest=self._digest(pod), **versions),
-            "release": __version__,
-            "materialValid": True,
-            "journal": {"id": "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1", "sequence": 0, "state": "Ready"},
-        }
+        revision = worker_revision(template_digest=self._digest(pod), **versions)
+        report = build_worker_report(pod["metadata"]["uid"], revision)
         stored = device.get("status", {}).get("workerReport", {})
         if {key: value for key, value in stored.items() if key != "loadedAt"} == report:
             return

@@ -2,6 +2,8 @@
 
 from datetime import timedelta
 
+import pytest
+
 from gitops_ctl.devices.config.model import OutageHold, WriteWindow
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT
 from tests.support.devices.config.fleet import FIRST, Fleet, a_policy, key
@@ -58,7 +60,8 @@ def test_a_slot_that_the_worker_does_not_use_goes_to_another_device():
     assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
 
 
-def test_a_worker_of_another_release_gets_no_slot_for_a_repair():
+@pytest.mark.parametrize("worker", [{"other_release": "it runs 99.0.0"}, {"is_unreported": True}])
+def test_a_worker_of_another_or_an_unknown_release_gets_no_slot_for_a_repair(worker):
     fleet = build_held("ab")
-    fleet.set_device("a", other_release="it runs 99.0.0")
+    fleet.set_device("a", **worker)
     assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]

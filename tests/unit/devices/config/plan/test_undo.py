@@ -203,6 +203,17 @@ def test_a_pause_that_the_manager_sees_late_loses_no_undo():
     assert fleet.reconcile() == before
 
 
+def test_a_worker_gets_its_undo_only_once_it_has_reported():
+    fleet = a_harmed_fleet()
+    fleet.set_device("b", is_unreported=True)
+    assert "Undo" not in fleet.reconcile()
+    assert fleet.grant("b").reason == "UndoPending"
+
+    fleet.set_device("b", is_unreported=False)
+    fleet.reconcile()
+    assert fleet.grant("b").reason == "Undo"
+
+
 def test_a_worker_of_another_release_gets_its_undo_only_once_it_is_replaced():
     fleet = a_harmed_fleet()
     fleet.set_device("b", other_release="it runs 99.0.0")
