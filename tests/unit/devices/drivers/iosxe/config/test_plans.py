@@ -64,6 +64,21 @@ def test_an_unknown_node_that_the_device_added_is_remembered_across_plans(device
         assert compute_plan(render_configuration({}), observed, record).removed_entries == 1
 
 
+@pytest.mark.quick
+def test_a_value_by_hand_below_a_flag_that_the_data_created_is_restored_after_false(device):
+    def build_group(**values):
+        return {"interfaces": {"vlans": [{"id": 10, "hsrp": {"groups": [{"group_id": 1, **values}]}}]}}
+
+    device.apply(build_group(preempt=True))
+    device.edit_by_hand(build_group(preempt_delay_minimum=30))
+    before = device.snapshot()
+
+    device.apply(build_group(preempt=False))
+    assert "preempt" not in device.xml()
+    device.apply(build_group())
+    assert device.snapshot() == before
+
+
 def test_a_setting_whose_deletion_would_not_undo_it_is_left(device):
     device.apply({"aaa": {"new_model": True}})
     assert device.plan({}).changes == ()
