@@ -306,8 +306,11 @@ class _OriginalsCollector:
 
         for node in removed:
             path = build_path((*parent_trail, node), self.mask)
-            if path in self.originals and not self.originals[path].is_entry:
-                continue
+            if known := self.originals.get(path):
+                # The mark of an earlier `false` says nothing about what was set by hand after the data set the flag.
+                is_old_mark = node is edit.observed and not known.content
+                if not (known.is_entry or is_old_mark):
+                    continue
             if earlier := self._build_earlier(node, path, parent_record):
                 self.originals.pop(path, None)
                 self.save((*parent_trail, earlier), desired.key)

@@ -65,11 +65,13 @@ def test_an_unknown_node_that_the_device_added_is_remembered_across_plans(device
 
 
 @pytest.mark.quick
-def test_a_value_by_hand_below_a_flag_that_the_data_created_is_restored_after_false(device):
+@pytest.mark.parametrize("flags", [[True], [False, True]], ids=["on", "off and on"])
+def test_a_value_by_hand_below_a_flag_that_the_data_created_is_restored_after_false(device, flags):
     def build_group(**values):
         return {"interfaces": {"vlans": [{"id": 10, "hsrp": {"groups": [{"group_id": 1, **values}]}}]}}
 
-    device.apply(build_group(preempt=True))
+    for flag in flags:
+        device.apply(build_group(preempt=flag))
     device.edit_by_hand(build_group(preempt_delay_minimum=30))
     before = device.snapshot()
 
