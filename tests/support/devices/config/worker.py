@@ -81,7 +81,7 @@ class DirectConnection:
         self.is_open = True
         self._sent = b""
         self._notifications = asyncio.Queue()
-        self._session = start_session(switch, self, self._disconnect, "operator")
+        self._session = start_session(switch, self, self._disconnect, endpoint.login.username)
         self.id = self._session._id
 
     def send(self, message):
