@@ -20,6 +20,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
+from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.claims import may_need_claims, prepare_claims
 from gitops_ctl.devices.config.worker.comparison_report import CheckResult, ComparisonReporter
@@ -394,6 +395,11 @@ class ConfigPipeline:
         """
         store = self._store
         if not store.stored_attempt:  # the writer has stored the outcome itself
+            return 0.0
+
+        # Only the history's entry of this write shows whether a save that was left out may be made up for.
+        if store.status.unsaved and store.spec.write_startup and not describe_unsaved(store.status):
+            await store.update(store.status)
             return 0.0
 
         # The next reconcile meets whatever goes wrong here again, and reports it.

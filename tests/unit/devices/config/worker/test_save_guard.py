@@ -253,6 +253,22 @@ def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_pa
 
 
 @pytest.mark.ci
+def test_what_the_write_removes_is_no_part_of_a_trial_before_its_save(tmp_path):
+    async def scenario(rig):
+        await commit(rig, build_vlans(10, 30))
+        await rig.clock.sleep(5)
+        type_once_unlocked(rig, *TRIAL)
+        await rig.declare(build_vlans(10, 20))
+        assert await compare(rig) == HELD
+        assert (await rig.read_status())["byHand"]["unsaved"] == ["vlan vlan-list 99 (by colleague)"]
+
+        type_by_hand(rig, "no vlan 99")
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
 def test_a_trial_that_begins_while_the_save_waits_for_the_switch_is_not_saved(tmp_path):
     async def scenario(rig):
         await start(rig)
