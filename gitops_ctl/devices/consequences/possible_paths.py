@@ -172,7 +172,10 @@ class PossiblePaths:
                 )
             if not is_hop_certain(link, far, end):
                 unknown = far if end.pointer else end
-                return f"a path may remain through {unknown.device} {shorten_interface(unknown.port)}, which the data lacks"
+                port = f"a port of {unknown.device}"
+                if unknown.port:
+                    port = f"{unknown.device} {shorten_interface(unknown.port)}"
+                return f"a path may remain through {port}, which the data lacks"
         return ""
 
     def _describe_silent_trunks(self, device: str, vlan: int) -> str:
