@@ -13,7 +13,7 @@ from tests.support.devices.config.worker import open_session
 from tools.conformance.plan_result import is_applied
 
 PROFILE, MASK = XrProfile(), SecretMask(b"key")
-ENDPOINT = SimpleNamespace(name="router", login=SimpleNamespace(secrets=(), next=None, turns=None))
+ENDPOINT = SimpleNamespace(name="router", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None))
 
 
 class ManagedRouter:

@@ -97,7 +97,9 @@ class DriverUnderTest:
             stores.put(target, edit_tree(schema, stores.get(target), roots), 0)
 
     async def read(self, rig):
-        endpoint = SimpleNamespace(name="test", login=SimpleNamespace(secrets=(), next=None, turns=None))
+        endpoint = SimpleNamespace(
+            name="test", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None)
+        )
         async with self.driver.connect(rig, endpoint) as session:
             return await session.read("running", self.driver.select_all())
 

@@ -97,7 +97,9 @@ def connect_directly(device, driver):
         with open_session(device, endpoint) as opened:
             yield opened
 
-    endpoint = SimpleNamespace(name=device.name, login=SimpleNamespace(secrets=(), next=None, turns=None))
+    endpoint = SimpleNamespace(
+        name=device.name, login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None)
+    )
     return driver.connect(SimpleNamespace(session=session), endpoint)
 
 

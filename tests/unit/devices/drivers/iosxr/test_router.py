@@ -33,7 +33,7 @@ from tests.support.devices.config.router import (
 )
 from tests.support.devices.config.worker import open_session
 
-ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(secrets=(), next=None, turns=None))
+ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None))
 REMOTE_AS = nest("remote-as", 65002)
 
 
