@@ -1,7 +1,13 @@
-"""Words for the changes by hand that keep a device from being saved, for its status and for previews."""
+"""The changes by hand that keep a device from being saved, and their words for its status and for previews."""
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.core.conditions import format_list
+
+
+def is_save_due(status: IOSXEConfigStatus, *, write_startup: bool) -> bool:
+    """Return True if the last write is still to be saved, and no known change by hand forbids that."""
+    has_trial = status.by_hand is not None and bool(status.by_hand.unsaved)
+    return write_startup and bool(status.unsaved) and not has_trial
 
 
 def describe_unsaved(status: IOSXEConfigStatus) -> str:

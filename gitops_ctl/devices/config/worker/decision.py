@@ -20,7 +20,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import format_consent_command
 from gitops_ctl.devices.config.model import get_rollback_advice
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason, TransactionReason
-from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.devices.config.unsaved import describe_unsaved, is_save_due
 from gitops_ctl.devices.config.worker.model import MAX_RESENDS, Readiness, Trigger, build_blocker
 from gitops_ctl.devices.config.worker.value_names import describe_held, describe_unverified, list_names
 from gitops_ctl.devices.drivers.model import TransactionMode
@@ -253,7 +253,7 @@ def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
             return ConfigDecision(ConfigAction.NONE, IN_SYNC)
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(status.grant, generation))
 
-    if status.unsaved and inputs.spec.write_startup and not describe_unsaved(status):
+    if is_save_due(status, write_startup=inputs.spec.write_startup):
         return ConfigDecision(
             ConfigAction.WRITE, Readiness("Applying", ConfigReason.SAVING, "saving the running configuration")
         )

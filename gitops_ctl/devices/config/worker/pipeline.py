@@ -20,7 +20,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
-from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.devices.config.unsaved import is_save_due
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.claims import may_need_claims, prepare_claims
 from gitops_ctl.devices.config.worker.comparison_report import CheckResult, ComparisonReporter
@@ -398,7 +398,7 @@ class ConfigPipeline:
             return 0.0
 
         # Only the history's entry of this write shows whether a save that was left out may be made up for.
-        if store.status.unsaved and store.spec.write_startup and not describe_unsaved(store.status):
+        if is_save_due(store.status, write_startup=store.spec.write_startup):
             await store.update(store.status)
             return 0.0
 
