@@ -8,6 +8,7 @@ from typing import Final, Literal
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
+from gitops_ctl.devices.yang.plan.overlay import UnmappedNode, list_unmapped
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_record
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -139,8 +140,14 @@ def _list_removed(
     record, has_secret_key = find_record(node, parent, mask)
     path = (*steps, node.format_step(secret=has_secret_key))
 
-    if node.children:
-        for child in node.children.values():
+    # Only `false` takes away what others have set and no table names. What the device added by itself has a record.
+    children = list(node.children.values())
+    if cause is not None and cause.absent and not isinstance(node, UnmappedNode):
+        recorded = record.children if record else {}
+        children += (child for child in list_unmapped(node) if child.node_id[0] not in recorded)
+
+    if children:
+        for child in children:
             for change in _list_removed(child, record or Ownership(key=parent.key), mask, path, cause):
                 yield replace(change, kept_steps=len(steps))
         return

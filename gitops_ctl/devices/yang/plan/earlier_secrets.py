@@ -13,6 +13,8 @@ from gitops_ctl.devices.yang.plan.ownership import Original
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _TYPE_NAME: Final = re.compile(r"encrypt|type")
+_TYPE_VALUES: Final = frozenset({"0", "7"})
+"""They mark a type with another name, such as `key` in the `server-key` of RADIUS CoA."""
 
 
 def is_deleted_secret(original: Original, trail: Trail, desired: DesiredConfig, observed: ConfigNode) -> bool:
@@ -60,7 +62,9 @@ def _is_secret_word(parent: ConfigNode, child: ConfigNode) -> bool:
 
 def _is_type(trail: Trail) -> bool:
     """Return True for a leaf that tells the encryption type of a secret beside it."""
-    if len(trail) == 1 or not _TYPE_NAME.search(trail[-1].schema.name):
+    schema = trail[-1].schema
+    has_type_values = any(_TYPE_VALUES.issubset(member.names) for member in schema.type)
+    if len(trail) == 1 or not (_TYPE_NAME.search(schema.name) or has_type_values):
         return False
     return any(sibling.secret for sibling in trail[-2].schema.children.values())
 

@@ -192,7 +192,9 @@ def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> Conf
     for child in node.children.values():
         if foreign := _keep_foreign(child, record, mask):
             children[child.node_id] = foreign
-    return replace(node, children=children) if children else None
+
+    unmapped = {tag: elements for tag, elements in (node.unmapped or {}).items() if tag not in record.children}
+    return replace(node, children=children, unmapped=unmapped or None) if children or unmapped else None
 
 
 def _merge_nodes(first: ConfigNode | None, second: ConfigNode) -> ConfigNode:
@@ -204,7 +206,9 @@ def _merge_nodes(first: ConfigNode | None, second: ConfigNode) -> ConfigNode:
     for node_id, child in second.children.items():
         if not any(child.schema.excludes(other.schema) for other in first.children.values()):
             children[node_id] = _merge_nodes(children.get(node_id), child)
-    return replace(first, children=children)
+
+    unmapped = (second.unmapped or {}) | (first.unmapped or {})
+    return replace(first, children=children, unmapped=unmapped or None)
 
 
 def _load_original(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
@@ -258,6 +262,7 @@ class _OriginalsCollector:
     mask: SecretMask
     is_first: bool
     originals: dict[NodePath, Original] = field(default_factory=dict)
+    desired: DesiredConfig | None = None
     observed: ConfigNode | None = None
 
     def collect(self, edit: EditNode, owned: Ownership, trail: Trail) -> bool:
@@ -318,18 +323,18 @@ class _OriginalsCollector:
     def _build_earlier(self, node: ConfigNode, path: NodePath, parent_record: Ownership) -> ConfigNode | None:
         """Return a device's node as it would be without the data: what others have set, and the originals within it.
 
-        Those originals cannot be restored by themselves once the node is gone. None is used if one holds a secret,
-        because an earlier secret must not come back.
+        Those originals cannot be restored by themselves once the node is gone. An earlier secret is left out, as when
+        the data deletes the new one.
         """
         earlier = _keep_foreign(node, parent_record, self.mask)
         within = [original for original in self.originals.values() if original.path[: len(path)] == path]
-        if self.observed is None or any(original.is_sealed for original in within):
+        if self.desired is None or self.observed is None:
             return earlier
 
         for original in within:
             present = find_trail(self.observed, original.path, self.mask)
             trail = _load_original(original, self.observed, present, self.mask)
-            if trail is None:
+            if trail is None or is_deleted_secret(original, trail, self.desired, self.observed):
                 continue
 
             *parents, restored = trail[len(path) - 1 :]
@@ -442,7 +447,7 @@ def _build_saved_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole:
         name = node.schema.name
 
     is_secret = node.secret or (desired is not None and desired.secret)
-    unmapped = node.unmapped if is_atomic else None
+    unmapped = node.unmapped if is_whole else None
     return SavedNode(name, node.keys, node.value, tuple(children), is_atomic, is_secret, unmapped)
 
 
@@ -472,7 +477,7 @@ def collect_originals(
     originals = {original.path: original for original in (*known, *marks)}
 
     is_first = not owned.children
-    collector = _OriginalsCollector(desired.mask, is_first=is_first, originals=originals, observed=edit.observed)
+    collector = _OriginalsCollector(desired.mask, is_first, originals, desired=desired, observed=edit.observed)
     collector.collect(edit, owned, ())
 
     for path, key in absences.items():

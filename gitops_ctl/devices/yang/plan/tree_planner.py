@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from gitops_ctl.devices.yang.plan.later_words import has_every_word
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
 from gitops_ctl.devices.yang.plan.ordering import order_entries
-from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.overlay import Trail, list_unmapped
 from gitops_ctl.devices.yang.plan.ownership import (
     UNKNOWN,
     Ownership,
@@ -255,6 +255,8 @@ class TreePlanner:
             return TreePlanner(self.mask).plan_interior(desired, None, owned, trail, atomic=atomic)
 
         below = self.plan_children(desired, observed, owned or _NOT_OWNED, (*trail, desired))
+        if desired.restored and not (desired.atomic or self.verifying):
+            below.edits.extend(_restore_unmapped(desired, observed))
         if owned is not None and desired.keys:
             self.owned_entries += 1
 
@@ -425,6 +427,16 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> Node
     if owned.keep or observed.is_default:
         return NodePlan()
     return NodePlan(EditNode("remove", None, observed), pending=owned)
+
+
+def _restore_unmapped(original: ConfigNode, observed: ConfigNode | None) -> Iterator[EditNode]:
+    """Yield the edits that write back the XML of an original which no table names, and which the device lacks."""
+    shown = (observed.unmapped if observed else None) or {}
+    for node in list_unmapped(original):
+        if node.node_id[0] not in shown:
+            node.restored = True
+            node.pointer = original.pointer
+            yield EditNode("merge", node, None)
 
 
 def _build_pending_record(desired: ConfigNode, after: Ownership, *, is_changed: bool) -> Ownership:

@@ -1,5 +1,7 @@
 """Ownership, comparison and edits on the simulator's datastore."""
 
+from dataclasses import replace
+
 import pytest
 from lxml import etree
 
@@ -9,9 +11,11 @@ from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots, list_roots
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.changes import diff_trees
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
-from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
+from gitops_ctl.devices.yang.schema import YangNode, YangType
+from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
+from gitops_ctl.lab.simulators.netconf.tree import edit_tree, render_tree
 from tests.support.devices.config.engine import decode_ownership, render_configuration
-from tests.support.devices.config.plans import ManagedDevice, PlanCases, port, resolvers, user, vlans
+from tests.support.devices.config.plans import ManagedDevice, PlanCases, expect, port, resolvers, user, vlans
 
 pytestmark = pytest.mark.ci
 
@@ -79,6 +83,73 @@ def test_a_value_by_hand_below_a_flag_that_the_data_created_is_restored_after_fa
     assert "preempt" not in device.xml()
     device.apply(build_group())
     assert device.snapshot() == before
+
+
+def build_coa(flag=None, **values):
+    keys = {f"radius_dynamic_author_{key}": value for key, value in values.items()}
+    if flag is not None:
+        keys["radius_dynamic_author"] = flag
+    return {"aaa": {"new_model": True, **keys}}
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("flag", [False, True], ids=["after false", "deleted at once"])
+def test_a_replaced_value_below_a_flag_is_restored_and_a_replaced_secret_is_not(device, flag):
+    device.apply(build_coa())
+    device.edit_by_hand(build_coa(port=1701, key="old-value", key_type="0"))
+    device.apply(build_coa(flag=True, port=3799, key="new-value", key_type="0"))
+    device.apply(build_coa(flag=flag))
+    device.apply(build_coa())
+    assert device.snapshot() == expect(build_coa(port=1701))
+
+
+class DatastoreWithMore(Datastore):
+    """Its schema has `ignore` with two flags below `dynamic-author`, and `extra` below its key. No table names them."""
+
+    def __init__(self):
+        super().__init__()
+        self.schema = self._extend(load_schema(), ("native", "aaa", "server", "radius", "dynamic-author"))
+
+    def _extend(self, node, path):
+        if path:
+            return replace(node, children=node.children | {path[0]: self._extend(node.children[path[0]], path[1:])})
+        flags = {name: YangNode(name, node.namespace, "leaf", type=(YangType("empty"),)) for name in ("one", "extra")}
+        key = node.children["server-key"]
+        added = {
+            "ignore": YangNode("ignore", node.namespace, "container", children=flags),
+            "server-key": replace(key, children=key.children | flags),
+        }
+        return replace(node, children=node.children | added)
+
+    def edit(self, native):
+        self.tree = edit_tree(self.schema, self.tree, list_roots(native), "merge")
+
+    def read(self, subtree=None):
+        xml = render_tree(self.schema, self.tree, None if subtree is None else list_roots(subtree))
+        return join_roots(etree.fromstring(f"<data>{xml}</data>"))
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("steps", [[False], [True, False], [True, False, True]], ids=str)
+@pytest.mark.parametrize(("path", "listed"), [("ignore/one", "ignore"), ("server-key/extra", "server-key/extra")])
+def test_what_no_table_names_below_a_flag_is_listed_and_restored_after_false(steps, path, listed):
+    device = ManagedDevice(DatastoreWithMore())
+    device.apply(build_coa(flag=steps[0] or None))
+    native = build_xml(render_configuration(build_coa(flag=True)))
+    element = native.find(".//{*}dynamic-author")
+    for name in path.split("/"):
+        element = etree.SubElement(element, f"{{{etree.QName(element).namespace}}}{name}")
+    device.datastore.edit(native)
+    before = device.xml()
+
+    plans = [device.apply(build_coa(flag=flag)) for flag in steps]
+    assert name not in device.xml()
+    restore = device.apply(build_coa())
+
+    full_path = f"/aaa/server/radius/dynamic-author/{listed}"
+    assert [(change.operation, change.path) for change in plans[steps.index(False)].changes] == [("remove", full_path)]
+    assert [(change.path, change.restores) for change in restore.changes] == [(full_path, True)]
+    assert device.xml() == before
 
 
 def test_a_setting_whose_deletion_would_not_undo_it_is_left(device):
