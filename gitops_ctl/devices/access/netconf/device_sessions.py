@@ -2,7 +2,7 @@
 
 | Place | Used by |
 |---|---|
-| 1 | The subscription of the history, which has a client of its own. Routine reads borrow it; see `HeldSessions` |
+| 1 | The subscription of the history, which routine reads borrow; see `HeldSessions`. Otherwise that of a save |
 | 2 | Whoever holds the device's lock: a comparison, a write, a sample or an upgrade |
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 
@@ -122,6 +122,11 @@ class DeviceSessions:
                 yield session
         finally:
             places.own -= 1
+
+    @property
+    def for_subscription(self) -> NetconfSessionFactory:
+        """The factory for the first place, while the history does not use it."""
+        return self._client
 
     def for_guests(
         self,

@@ -304,9 +304,7 @@ class ConfigPipeline:
             self._access_device() as device,
             WriteHistory(self._recorder, device).record_result(self._store, record),
         ):
-            saves = SaveGuard(store, device, self._recorder)
-            await saves.refresh_history()
-            writer = self._create_writer(saves, record, planner)
+            writer = self._create_writer(SaveGuard(store, device, self._recorder), record, planner)
             delay_s = await writer.undo(undone, steps)
             device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
             await store.update(store.status)
@@ -374,10 +372,7 @@ class ConfigPipeline:
             return
 
         with store.suppress(ConfigBlocked, action="save to startup"):
-            saves = SaveGuard(store, device, self._recorder)
-            await saves.refresh_history()
-            if not await saves.find_obstacles(is_write=True):
-                await device.read_state(lambda session: session.save_config())
+            if await SaveGuard(store, device, self._recorder).save_unless_changed():
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
     async def _compare_after_write(

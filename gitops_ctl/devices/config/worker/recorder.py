@@ -133,6 +133,16 @@ class HistoryRecorder:
     def count_changes(self, name: str) -> int:
         return followed.changes if (followed := self._devices.get(name)) else 0
 
+    def is_subscribed(self, name: str) -> bool:
+        return name in self._subscribed
+
+    def note_notification(self, device: DeviceAccess, user: str) -> None:
+        """Have a device read, because it has reported a change. The entry of that read names `user`."""
+        if (followed := self._devices.get(device.context.key.name)) is not None:
+            followed.note_user(user)
+            followed.other_notifications += device.is_other_user(user)
+            followed.reader.trigger()
+
     def count_other_notifications(self, name: str) -> int:
         """Return how often the device has named another user for a change. Unlike `count_changes`, it needs no read."""
         return followed.other_notifications if (followed := self._devices.get(name)) else 0
@@ -481,11 +491,7 @@ class HistoryRecorder:
 
         async def receive() -> None:
             while True:
-                user = clean_text(await session.wait_for_change())
-                followed.note_user(user)
-                if user not in ("", device.endpoint.login.username):
-                    followed.other_notifications += 1
-                followed.reader.trigger()
+                self.note_notification(device, clean_text(await session.wait_for_change()))
 
         try:
             async with stack:

@@ -8,12 +8,12 @@ back or not saved sets the device's flag too, so `status.byHand.ownDigest` remem
 A device tells nobody that it was saved. So its flag is read for as long as the history has newer changes by hand than
 `status.byHand.savedEntry`, which moves on once the flag says that all is saved.
 
-The decision is made under the device's lock, but the save cannot hold that. The side effects of a write and of its CLI
-blocks appear in the same seconds, so no read tells a trial from them. The user in a notification does.
+The decision is made under the device's lock, but the save cannot hold that; see `other_users`.
 """
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import aclosing
 from dataclasses import dataclass
 from functools import partial
 from typing import Final, TypeAlias
@@ -34,6 +34,7 @@ from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
+from gitops_ctl.devices.config.worker.other_users import OtherUsers
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
@@ -94,12 +95,6 @@ class SaveGuard:
             raise PlanOutdated
         return not changes
 
-    def count_other_notifications(self) -> int:
-        """Return how often the device has named another user for a change; 0 without a subscription."""
-        if self.recorder is None:
-            return 0
-        return self.recorder.count_other_notifications(self.device.context.key.name)
-
     def note_removals(self, paths: Sequence[NodePath]) -> None:
         """Remember what a write is about to remove. If it is interrupted, the history cannot tell who did that."""
         if self.recorder is not None:
@@ -122,6 +117,23 @@ class SaveGuard:
         """Add the device to the history, for a save that no read under the lock precedes."""
         if self.recorder is not None:
             await self.recorder.record(self.device)
+
+    async def save_unless_changed(self) -> bool:
+        """Save outside of a write and return True, unless that could keep a trial. Raises ConfigBlocked."""
+        others = OtherUsers(self.device, self.recorder)
+
+        async def save(session: ConfigSession) -> bool:
+            if others.is_heard():
+                return False
+            await session.save_config()
+            return True
+
+        async with aclosing(others):
+            await others.listen()
+            await self.refresh_history()
+            if await self.find_obstacles(is_write=True):
+                return False
+            return await self.device.read_state(save)
 
     async def find_obstacles(self, *, is_write: bool = False) -> Sequence[str]:
         """Return the changes that forbid a save. Without a history, it takes `is_write` to look for new ones."""

@@ -5,7 +5,7 @@ import base64
 import math
 import zlib
 from collections.abc import AsyncIterator, Callable, Iterable
-from contextlib import asynccontextmanager
+from contextlib import aclosing, asynccontextmanager
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -41,6 +41,7 @@ from gitops_ctl.devices.config.worker.model import (
 )
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
+from gitops_ctl.devices.config.worker.other_users import OtherUsers
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard
@@ -107,7 +108,7 @@ class DeviceWriter:
         self._device = device
         self._record = record
         self._saves = saves
-        self._other_notifications = saves.count_other_notifications()
+        self._others = OtherUsers(device, saves.recorder)
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
         self._lease = WriteLease(store, device, duration_s=record.confirm_timeout_s + LEASE_MARGIN_S)
@@ -186,6 +187,7 @@ class DeviceWriter:
         running: RunningConfig,
     ) -> PreparedChange:
         """Return the change for a read under the device's lock. Raises PlanOutdated if it is not the one of `planned`."""
+        self._others.forget_earlier()
         comparison = await planner.compare(running, is_locked=True)
         if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
             raise PlanOutdated
@@ -201,11 +203,14 @@ class DeviceWriter:
         return replace(change, check=guard.enforced, check_read_s=guard.read_s)
 
     async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
-        self._other_notifications = self._saves.count_other_notifications()
         may_save = await self._saves.may_save(session, whole)
         if self._locked is not None:
             self._saves.note_removals(self._locked.steps.list_removed())
         return may_save
+
+    async def _listen_for_others(self) -> None:
+        if self._record.write_startup and self._store.get_profile().dialect.has_startup:
+            await self._others.listen()
 
     async def _settle_applied(
         self, planner: ConfigPlanner, outcome: TransactionOutcome, earlier: IOSXEConfigStatus
@@ -295,6 +300,9 @@ class DeviceWriter:
 
             context = self._build_context()
             async with self._watch_transaction():
+                # The history does not get the read under the lock, so the notifications have to cover the time since.
+                await self._listen_for_others()
+                await self._saves.refresh_history()
                 outcome = await run_transaction(context, prepare)
         await self._report_transaction(outcome)
 
@@ -401,7 +409,8 @@ class DeviceWriter:
             on_note=self._transcripts.transcript.add_note,
             read_group=read_group,
             may_save=self._may_save,
-            is_changed_by_other=lambda: self._saves.count_other_notifications() != self._other_notifications,
+            listen_for_others=self._listen_for_others,
+            is_changed_by_other=self._others.is_heard,
             digest_content=self._digest_content,
         )
 
@@ -417,7 +426,8 @@ class DeviceWriter:
         try:
             try:
                 with listen_to_exchanges(self._transcripts.transcript.add_exchange):
-                    yield
+                    async with aclosing(self._others):
+                        yield
             finally:
                 renewal.cancel()
                 self._device.context.written_until_s = clock.boot_s()

@@ -149,6 +149,7 @@ async def _skip_save_if_changed(state: TransactionState, session: ConfigSession)
     if state.context.may_save is None or not state.options.write_startup or attempt.skips_save:
         return
 
+    await state.listen_for_others()
     rest_digest = await state.digest_rest(await state.read_all(session))
     running = await state.read(session)
     is_untouched = attempt.rest_digest in ("", rest_digest) and await state.is_exactly_new(running)

@@ -223,6 +223,8 @@ class _Transaction:
 
         # 1. Lock, read, and let the caller plan from that read.
         await lock_device(state, self._session)
+        if not state.running_locked:
+            await state.listen_for_others()
         before = await self._read_under_lock()
         change = await self._plan_change(prepare, before.filtered)
         self._begin_attempt(change, before)
@@ -533,6 +535,7 @@ class _Transaction:
         if self._state.options.write_startup and not change.cli:
             # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
             await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
+        await self._state.listen_for_others()
         await self._session.unlock()
 
     async def _send_cli_and_save(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:

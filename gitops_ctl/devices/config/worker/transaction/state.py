@@ -81,8 +81,10 @@ class TransactionContext:
     """With `planned_from`: gets that whole read before anything is written."""
     may_save: Callable[[ConfigSession, Payload | None], Awaitable[bool]] | None = None
     """Is asked under the lock, before the edit, with all of running. A GitopsError counts as the session's."""
+    listen_for_others: Callable[[], Awaitable[None]] | None = None
+    """Is called before others can change the device unseen. It may log in, so it waits for the proof if it can."""
     is_changed_by_other: Callable[[], bool] = bool
-    """Returns True if the device has named another user for a change since `may_save`. Is asked before each save."""
+    """Returns True if the device has named another user for a change that `may_save` has not seen."""
     digest_content: Callable[[Payload | None], str] | None = None
     """Digests a filtered read for a comparison with `planned_digest`. It is called in a thread."""
 
@@ -273,6 +275,10 @@ class TransactionState:
             while isinstance(session, KeepaliveSession) and not await _wait_for(is_over, KEEPALIVE_S):
                 with self.suppress(NetconfRefused, UnusableResponse, action="keep the session alive"):
                     await session.send_keepalive()
+
+    async def listen_for_others(self) -> None:
+        if self.context.listen_for_others is not None:
+            await self.context.listen_for_others()
 
     async def read(self, session: ConfigSession, source: Datastore = "running") -> DatastoreSnapshot:
         """Read the part of a datastore that the transaction's filter selects."""

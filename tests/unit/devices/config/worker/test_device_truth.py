@@ -138,6 +138,7 @@ def test_a_change_by_hand_is_drift_beside_a_form_and_right_after_a_write(tmp_pat
                 describe(rig, "first")
 
         rig.on_point = interfere
+        rig.switch.offers_notifications = False  # or the user's name would give the change away
         await commit(rig, loopback(description="uplink"))
         assert "UPLINK" in rig.read_xml("startup")
         describe(rig, "second")

@@ -5,6 +5,8 @@ import pytest
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.explain.verdict import judge_device
+from gitops_ctl.devices.config.worker.recorder import POLL_S
+from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import KEPT_SECRET
@@ -25,6 +27,7 @@ USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}
 REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}]
 
 both_ways = pytest.mark.parametrize("sessions", [1, None], ids=["history", "no history"])
+subscribed_or_not = pytest.mark.parametrize("sessions", [1, 0], ids=["subscribed", "beyond the limit"])
 
 
 def type_by_hand(rig, *lines):
@@ -236,8 +239,9 @@ def type_once_unlocked(rig, *lines):
     rig.on_point = on_point
 
 
+@subscribed_or_not
 @pytest.mark.parametrize("trial", [TRIAL, ("snmp-server location trial",)], ids=["in the written list", "elsewhere"])
-def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_path, trial):
+def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_path, sessions, trial):
     async def scenario(rig):
         await start(rig)
         type_once_unlocked(rig, *trial)
@@ -247,9 +251,36 @@ def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_pa
         assert all("(by colleague)" in name for name in (await rig.read_status())["byHand"]["unsaved"])
 
         type_by_hand(rig, "no vlan 99", "no snmp-server location")
+        await rig.clock.sleep(0 if sessions else POLL_S)
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
 
-    run_with_worker(tmp_path, scenario, history_sessions=1)
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.parametrize("has_interleave", [True, False])
+def test_without_a_history_a_trial_before_the_save_is_not_saved(tmp_path, has_interleave):
+    async def scenario(rig):
+        rig.switch.offers_interleave = has_interleave
+        await start(rig)
+        type_once_unlocked(rig, *TRIAL)
+        await rig.declare(build_vlans(10, 20))
+        assert (await compare(rig), 20 in rig.read_vlans(), list_saved(rig)) == (HELD, True, {10})
+
+        type_by_hand(rig, "no vlan 99", "write memory")
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("kind", ["refuse", "drop-before"])
+def test_a_switch_that_allows_no_subscription_is_saved(tmp_path, kind):
+    async def scenario(rig):
+        rig.switch.inject(Fault(kind, "create-subscription"))
+        await start(rig)
+        assert ("create-subscription" in rig.switch.requests, list_saved(rig)) == (True, {10})
+
+    run_with_worker(tmp_path, scenario)
 
 
 @pytest.mark.ci
@@ -269,7 +300,8 @@ def test_what_the_write_removes_is_no_part_of_a_trial_before_its_save(tmp_path):
 
 
 @pytest.mark.ci
-def test_a_trial_that_begins_while_the_save_waits_for_the_switch_is_not_saved(tmp_path):
+@pytest.mark.parametrize("sessions", [1, 0, None])
+def test_a_trial_that_begins_while_the_save_waits_for_the_switch_is_not_saved(tmp_path, sessions):
     async def scenario(rig):
         await start(rig)
         rig.switch.inject(Fault("refuse", "save-config", tag="in-use", times=3))
@@ -281,7 +313,7 @@ def test_a_trial_that_begins_while_the_save_waits_for_the_switch_is_not_saved(tm
         type_by_hand(rig, *TRIAL)
         assert (await compare(rig), list_saved(rig)) == (HELD, {10})
 
-    run_with_worker(tmp_path, scenario, history_sessions=1)
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
 
 
 @pytest.mark.ci
@@ -417,6 +449,53 @@ def test_an_undo_is_saved_only_after_the_trial(tmp_path):
         assert list_saved(rig) == {10}
 
     run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+@pytest.mark.ci
+@subscribed_or_not
+def test_an_undo_does_not_save_a_trial_that_begins_before_its_lock(tmp_path, sessions):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        await write(rig, build_vlans(10, 20), commit="b" * 40)
+        await rig.clock.sleep(5)
+
+        def type_once(reached):
+            if reached == "before lock":
+                rig.on_point = lambda _point: None
+                type_by_hand(rig, "snmp-server location trial")
+
+        rig.on_point = type_once
+        assert (await undo(rig))["undo"]["result"] == "Undone"
+        await compare(rig)
+        assert (set(rig.read_vlans()), list_saved(rig)) == ({10}, {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
+
+
+@pytest.mark.ci
+@subscribed_or_not
+def test_the_later_save_of_an_undo_does_not_save_a_trial_that_begins_after_its_read(tmp_path, monkeypatch, sessions):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        await write(rig, build_vlans(10, 20), commit="b" * 40)
+        await rig.clock.sleep(5)
+        rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed"))
+
+        find_obstacles = SaveGuard.find_obstacles
+
+        async def type_afterwards(guard, **options):
+            found = await find_obstacles(guard, **options)
+            if options.get("is_write") and "trial" not in rig.read_xml():
+                type_by_hand(rig, "snmp-server location trial")
+                await rig.clock.sleep(0.1)
+            return found
+
+        monkeypatch.setattr(SaveGuard, "find_obstacles", type_afterwards)
+        await undo(rig)
+        await compare(rig)
+        assert ("trial" in rig.read_xml(), list_saved(rig)) == (True, {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=sessions)
 
 
 @pytest.mark.ci
