@@ -35,6 +35,10 @@ def is_deleted_secret(original: Original, trail: Trail, desired: DesiredConfig, 
     if (present is not None and node.keys) or not _has_secret(node):
         return False
 
+    # A flag may have several secrets below it, and Git has replaced only those that it has set.
+    if node.schema.kind == "presence" and present is not None and not (node.atomic or original.causes):
+        return drop_replaced_secrets(node, present) is not node
+
     # The device has dropped the node for another, as a user's `password` for a `secret`.
     parent = find_node(observed, original.path[:-1], mask)
     siblings = parent.children.values() if parent else ()
@@ -54,6 +58,21 @@ def keep_present_secrets(saved: ConfigNode, present: ConfigNode | None) -> Confi
     if len(children) < len(saved.children):
         children |= {node_id: replace(child) for node_id, child in shown.items() if _is_secret_word(saved, child)}
     return replace(saved, children=children)
+
+
+def drop_replaced_secrets(saved: ConfigNode, newer: ConfigNode) -> ConfigNode:
+    """Return a saved node without the secrets below it that `newer` sets. That is `saved` itself if there are none."""
+    is_replaced = any(
+        child.schema.kind == "leaf" and child.secret and child.exists and not child.kept
+        for child in newer.children.values()
+    )
+    children = {}
+    for node_id, child in saved.children.items():
+        if is_replaced and _is_secret_word(saved, child):
+            continue
+        newer_child = newer.children.get(node_id)
+        children[node_id] = child if newer_child is None else drop_replaced_secrets(child, newer_child)
+    return saved if children == saved.children else replace(saved, children=children)
 
 
 def _is_secret_word(parent: ConfigNode, child: ConfigNode) -> bool:

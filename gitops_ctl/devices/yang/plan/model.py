@@ -10,6 +10,7 @@ from typing import Final, Literal
 import msgspec
 
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.plan.overlay import UnmappedNode
 from gitops_ctl.devices.yang.plan.ownership import ListRecord, NodePath, Ownership
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
@@ -164,8 +165,13 @@ class EditNode:
             return self.desired
 
         children = dict(self.node.children)
+        unmapped = dict(self.node.unmapped or {})
         for child in self.children:
             node_id = child.node.node_id
+            if isinstance(child.node, UnmappedNode) and child.observed is None:
+                unmapped[node_id[0]] = child.node.elements
+                continue
+
             for node in child.displaced:
                 del children[node.node_id]
             if child.operation == "remove":
@@ -180,7 +186,7 @@ class EditNode:
                 children.pop(node_id, None)
             else:
                 children[node_id] = result
-        return replace(self.node, children=children)
+        return replace(self.node, children=children, unmapped=unmapped or None)
 
 
 class EditStages:

@@ -15,7 +15,7 @@ from typing import NamedTuple
 import msgspec
 
 from gitops_ctl.core.unreadable_text import is_unreadable
-from gitops_ctl.devices.yang.plan.earlier_secrets import is_deleted_secret, keep_present_secrets
+from gitops_ctl.devices.yang.plan.earlier_secrets import drop_replaced_secrets, is_deleted_secret, keep_present_secrets
 from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.overlay import (
     Trail,
@@ -98,7 +98,7 @@ def restore_originals(
 
         # An original waits while Git declares its node, or something that displaces it.
         if any(_is_declared(desired, path) for path in (original.path, *original.causes)):
-            waiting.append(original)
+            waiting.append(original if is_present else _forget_replaced_secrets(original, desired, observed, present))
             continue
         trail = _load_original(original, observed, present, mask)
         if trail is None:
@@ -119,6 +119,22 @@ def restore_originals(
         if node.keys and record is not None:
             released.add(present)
     return RestoredOriginals(overlay.root, waiting, len(released))
+
+
+def _forget_replaced_secrets(
+    original: Original, desired: DesiredConfig, observed: ConfigNode, present: Trail
+) -> Original:
+    """Return the original of a removed flag without the secrets that Git is about to set anew below it."""
+    declared = find_node(desired, original.path, desired.mask)
+    if not original.is_sealed or declared is None or declared.schema.kind != "presence" or declared.atomic:
+        return original
+    trail = _load_original(original, observed, present, desired.mask)
+    if trail is None or (kept := drop_replaced_secrets(trail[-1], declared)) is trail[-1]:
+        return original
+
+    collector = _OriginalsCollector(desired.mask, is_first=False)
+    collector.save((*trail[:-1], kept), original.key, kept, causes=original.causes)
+    return collector.originals.get(original.path, original)
 
 
 def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:

@@ -11,6 +11,7 @@ from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots, list_roots
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.changes import diff_trees
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
+from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
 from gitops_ctl.devices.yang.schema import YangNode, YangType
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
 from gitops_ctl.lab.simulators.netconf.tree import edit_tree, render_tree
@@ -103,6 +104,20 @@ def test_a_replaced_value_below_a_flag_is_restored_and_a_replaced_secret_is_not(
     assert device.snapshot() == expect(build_coa(port=1701))
 
 
+@pytest.mark.quick
+@pytest.mark.parametrize("is_off_again", [False, True])
+def test_a_secret_that_is_replaced_after_false_does_not_come_back_and_the_other_values_do(device, is_off_again):
+    others = {"port": 1701, "clients": [{"ip": "192.0.2.1", "key": "client-value", "key_type": "0"}]}
+    device.apply(build_coa())
+    device.edit_by_hand(build_coa(key="old-value", key_type="0", **others))
+    device.apply(build_coa(flag=False))
+    device.apply(build_coa(flag=True, key="new-value", key_type="0"))
+    if is_off_again:
+        device.apply(build_coa(flag=False))
+    device.apply(build_coa())
+    assert device.snapshot() == expect(build_coa(**others))
+
+
 class DatastoreWithMore(Datastore):
     """Its schema has `ignore` with two flags below `dynamic-author`, and `extra` below its key. No table names them."""
 
@@ -150,6 +165,9 @@ def test_what_no_table_names_below_a_flag_is_listed_and_restored_after_false(ste
     assert [(change.operation, change.path) for change in plans[steps.index(False)].changes] == [("remove", full_path)]
     assert [(change.path, change.restores) for change in restore.changes] == [(full_path, True)]
     assert device.xml() == before
+    assert digest_tree(restore.edit.build_result(), b"key") == digest_tree(
+        device.observe(restore.desired, restore), b"key"
+    )
 
 
 def test_a_setting_whose_deletion_would_not_undo_it_is_left(device):
