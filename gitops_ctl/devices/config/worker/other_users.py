@@ -48,6 +48,8 @@ class OtherUsers:
             session = await self._subscription.enter_async_context(connection)
             if isinstance(session, ChangeSession) and await session.subscribe():
                 self._subscription.push_async_callback(cancel_tasks, asyncio.create_task(self._receive(session)))
+                return
+        await self.aclose()
 
     async def aclose(self) -> None:
         with log_and_suppress(GitopsError, action="end the subscription", device=self._name):

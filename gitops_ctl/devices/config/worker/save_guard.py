@@ -39,7 +39,7 @@ from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore
-from gitops_ctl.devices.config.worker.transaction.model import TransactionOutcome, TransactionResult
+from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionOutcome, TransactionResult
 from gitops_ctl.devices.drivers.base import ConfigSession, StartupSession
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.plan.ownership import NodePath
@@ -113,10 +113,11 @@ class SaveGuard:
             with self.store.suppress(ConfigBlocked, action="read the unsaved configuration"):
                 self._keep(known.model_copy(update={"own_digest": await self._digest(self._read_all)}))
 
-    async def refresh_history(self) -> None:
-        """Add the device to the history, for a save that no read under the lock precedes."""
+    async def refresh_history(self, running: RunningConfig | None = None) -> None:
+        """Add the device to the history before a decision. `running` is a whole read under the device's lock."""
         if self.recorder is not None:
-            await self.recorder.record(self.device)
+            self.recorder.note_read_start(self.device.context.key.name)
+            await self.recorder.record(self.device, running)
 
     async def save_unless_changed(self) -> bool:
         """Save outside of a write and return True, unless that could keep a trial. Raises ConfigBlocked."""

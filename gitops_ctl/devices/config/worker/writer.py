@@ -187,7 +187,6 @@ class DeviceWriter:
         running: RunningConfig,
     ) -> PreparedChange:
         """Return the change for a read under the device's lock. Raises PlanOutdated if it is not the one of `planned`."""
-        self._others.forget_earlier()
         comparison = await planner.compare(running, is_locked=True)
         if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
             raise PlanOutdated
@@ -203,6 +202,11 @@ class DeviceWriter:
         return replace(change, check=guard.enforced, check_read_s=guard.read_s)
 
     async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
+        self._others.forget_earlier()
+        if self._locked is None:  # an undo; a write has given this read to the history already
+            release = await session.read_release(whole)
+            await self._saves.refresh_history(RunningConfig(session.mode, whole, session.platform, release))
+
         may_save = await self._saves.may_save(session, whole)
         if self._locked is not None:
             self._saves.note_removals(self._locked.steps.list_removed())
@@ -300,9 +304,6 @@ class DeviceWriter:
 
             context = self._build_context()
             async with self._watch_transaction():
-                # The history does not get the read under the lock, so the notifications have to cover the time since.
-                await self._listen_for_others()
-                await self._saves.refresh_history()
                 outcome = await run_transaction(context, prepare)
         await self._report_transaction(outcome)
 

@@ -114,6 +114,7 @@ async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> 
                     running = await state.read(session)
                     if not await state.is_new(running):
                         return _report_unverifiable(state)  # the next plan sends what the device has ignored
+                await state.listen_for_others()
                 await _skip_save_if_changed(state, session)
                 return await save_and_report(state, session, running)
         except GitopsError as error:
@@ -135,6 +136,7 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
         if state.attempt.cause is None:
             state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost before it was saved")
         return report_restored(state)
+    await state.listen_for_others()
     await _skip_save_if_changed(state, session)
     return await save_and_report(state, session, running)
 
@@ -149,7 +151,6 @@ async def _skip_save_if_changed(state: TransactionState, session: ConfigSession)
     if state.context.may_save is None or not state.options.write_startup or attempt.skips_save:
         return
 
-    await state.listen_for_others()
     rest_digest = await state.digest_rest(await state.read_all(session))
     running = await state.read(session)
     is_untouched = attempt.rest_digest in ("", rest_digest) and await state.is_exactly_new(running)

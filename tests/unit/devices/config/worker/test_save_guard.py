@@ -499,6 +499,30 @@ def test_the_later_save_of_an_undo_does_not_save_a_trial_that_begins_after_its_r
 
 
 @pytest.mark.ci
+@pytest.mark.parametrize("job", ["undo", "recovery"])
+def test_the_subscription_for_a_save_takes_no_session_and_no_time_before_the_confirm(tmp_path, job):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        if job == "undo":
+            await write(rig, build_vlans(10, 20), commit="b" * 40)
+            rig.points.clear()
+            await undo(rig)
+        else:
+            rig.on_point = lambda point: rig.kill() if point == "after commit" else None
+            await rig.declare(build_vlans(10, 20))
+            await rig.clock.sleep(5)
+            rig.on_point = lambda _point: None
+            rig.points.clear()
+            await rig.restart()
+            await rig.clock.sleep(30)
+
+        steps = ["before commit", "before create-subscription", "before save-config"]
+        assert [point for point in rig.points if point in steps][-3:] == steps
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.ci
 @both_ways
 @pytest.mark.parametrize("down_s", [5, 900])
 @pytest.mark.parametrize("has_trial", [False, True])
