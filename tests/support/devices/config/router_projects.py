@@ -1,7 +1,5 @@
 """Takes resolved data to a simulated router as the worker does: read, plan, commit, read again."""
 
-from types import SimpleNamespace
-
 from gitops_ctl.devices.drivers.iosxr.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
@@ -9,11 +7,11 @@ from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
-from tests.support.devices.config.worker import open_session
+from tests.support.devices.config.worker import build_endpoint, open_session
 from tools.conformance.plan_result import is_applied
 
 PROFILE, MASK = XrProfile(), SecretMask(b"key")
-ENDPOINT = SimpleNamespace(name="router", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None))
+ENDPOINT = build_endpoint("router")
 
 
 class ManagedRouter:

@@ -26,6 +26,7 @@ from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.accounts.guard import AccountGuard
 from gitops_ctl.devices.access.command_client import CommandReply
+from gitops_ctl.devices.access.credentials import Login, SshEndpoint
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfSession
@@ -69,6 +70,10 @@ WRITES = frozenset({"edit-config", "commit", "save-config", "config-ios-cli-rpc"
 
 def build_vlans(*ids, name="users"):
     return {"vlan": {"vlans": [{"id": number, "name": f"{name}-{number}"} for number in ids]}}
+
+
+def build_endpoint(name):
+    return SshEndpoint(name, "192.0.2.10", 830, (), Login("operator"))
 
 
 class DirectConnection:

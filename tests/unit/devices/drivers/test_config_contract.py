@@ -2,7 +2,6 @@
 
 import inspect
 from dataclasses import dataclass, replace
-from types import SimpleNamespace
 
 import pytest
 
@@ -17,7 +16,7 @@ from gitops_ctl.lab.simulators.iosxe import datastore
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.netconf.tree import edit_tree
 from tests.support.devices.config.plans import describe
-from tests.support.devices.config.worker import build_vlans, run_with_worker
+from tests.support.devices.config.worker import build_endpoint, build_vlans, run_with_worker
 from tests.support.devices.drivers.example import driver as example
 
 SECRET = "amber-lantern"
@@ -97,9 +96,7 @@ class DriverUnderTest:
             stores.put(target, edit_tree(schema, stores.get(target), roots), 0)
 
     async def read(self, rig):
-        endpoint = SimpleNamespace(
-            name="test", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None)
-        )
+        endpoint = build_endpoint("test")
         async with self.driver.connect(rig, endpoint) as session:
             return await session.read("running", self.driver.select_all())
 

@@ -15,7 +15,7 @@ from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration
-from tests.support.devices.config.worker import open_session
+from tests.support.devices.config.worker import build_endpoint, open_session
 
 NETWORKS, _TABLE = (
     yaml.load(Path(__file__).with_name(name).read_text(), yaml.CSafeLoader) for name in ("networks.yaml", "table.yaml")
@@ -97,9 +97,7 @@ def connect_directly(device, driver):
         with open_session(device, endpoint) as opened:
             yield opened
 
-    endpoint = SimpleNamespace(
-        name=device.name, login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None)
-    )
+    endpoint = build_endpoint(device.name)
     return driver.connect(SimpleNamespace(session=session), endpoint)
 
 

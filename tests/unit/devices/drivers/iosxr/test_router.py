@@ -31,9 +31,9 @@ from tests.support.devices.config.router import (
     build_routed_state,
     nest,
 )
-from tests.support.devices.config.worker import open_session
+from tests.support.devices.config.worker import build_endpoint, open_session
 
-ENDPOINT = SimpleNamespace(name="edge-1", login=SimpleNamespace(username="operator", secrets=(), next=None, turns=None))
+ENDPOINT = build_endpoint("edge-1")
 REMOTE_AS = nest("remote-as", 65002)
 
 
