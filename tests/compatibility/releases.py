@@ -13,7 +13,7 @@ from tests.doubles.apiserver.api import Snapshot
 FIXTURES = Path(__file__).parent / "fixtures"
 RELEASES = sorted(FIXTURES.iterdir())
 """One directory per released commit."""
-LAST_RELEASE = FIXTURES / "6777c695c"
+LAST_RELEASE = FIXTURES / "5e906be87"
 
 
 def read_json(path: Path) -> Any:

@@ -129,7 +129,7 @@ async def test_the_supervisor_sends_what_waits_and_then_only_the_end_of_the_inci
     assert sorted(ends) == [(name, DELIVERED["Trouble"]["fingerprint"], True) for name in ("chat", "pager")]
 
 
-@pytest.mark.parametrize("release", ["b8f181e3c", "7cd7c37e5", "05ffde19d", "6777c695c"])
+@pytest.mark.parametrize("release", ["b8f181e3c", "7cd7c37e5", "05ffde19d", "6777c695c", "5e906be87"])
 def test_the_new_options_are_read_in_full(release):
     system = SystemDirectory(FIXTURES / release / "state" / "up")
     assert_read_in_full(SystemOptions.load(system), read_json(system.path / "options.json"))

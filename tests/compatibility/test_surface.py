@@ -18,15 +18,6 @@ COMMANDS = [
     for repository, commands in read_json(SURFACE / "command_output.json").items()
     for command, baseline in commands.items()
 ]
-# No mode means `undo`. The changelog has the upgrade step.
-NO_LONGER_DEFAULT = {
-    f'{kind}.spec.checks.mode string default="report"': f"{kind}.spec.checks.mode string"
-    for kind in ("DeviceConfig", "IOSXEConfig", "IOSXRConfig")
-}
-# A row of the web view, which no command prints.
-NO_INTERFACE = {"pending reachability ready reason"}
-# An anchor that only forwarded to the other link of that meaning.
-FORWARDED_LINKS = {'.meanings[].see[]="docs/explanation/device-configuration.md#lists-that-are-compared-whole"'}
 
 
 def read_baseline(name: str) -> set[str]:
@@ -42,8 +33,7 @@ def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path
 
 @pytest.mark.parametrize("name", SURFACES)
 def test_nothing_is_removed_or_renamed(name: str):
-    baseline = {NO_LONGER_DEFAULT.get(line, line) for line in read_baseline(name)}
-    assert sorted(baseline - read_surface(name)) == []
+    assert sorted(read_baseline(name) - read_surface(name)) == []
 
 
 def test_no_existing_object_gains_a_required_field():
@@ -56,7 +46,7 @@ def test_no_existing_object_gains_a_required_field():
 @pytest.mark.ci
 def test_json_objects_keep_their_keys():
     current = set(list_object_keys())
-    baseline = (frozenset(line.split()) for line in read_baseline("json_objects") - NO_INTERFACE)
+    baseline = (frozenset(line.split()) for line in read_baseline("json_objects"))
     assert [sorted(keys) for keys in baseline if not any(keys <= other for other in current)] == []
 
 
@@ -65,7 +55,7 @@ def test_json_objects_keep_their_keys():
 async def test_command_keeps_its_output_and_exit_code(release, command, baseline, check_out, tmp_path: Path):
     result = await run_cli(*command.split(), "-o", "json", cwd=check_out(release), kubeconfig=tmp_path / "missing")
     assert result.code == baseline["exitCode"], result.err
-    assert sorted(set(baseline["output"]) - FORWARDED_LINKS - set(list_output(result.json))) == []
+    assert sorted(set(baseline["output"]) - set(list_output(result.json))) == []
 
 
 def test_usage_error_exits_with_1():

@@ -22,7 +22,7 @@ from tools.releases import extract_release
 
 CURRENT_IMAGE = "localhost/gitops-ctl:current"
 RELEASED_IMAGE = "localhost/gitops-ctl:released"
-RELEASE = "6777c695c"
+RELEASE = "5e906be87"
 """The commit that the upgrade test starts from."""
 
 _SUITE = "forky"  # the first Debian with Python 3.14
