@@ -14,7 +14,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.repository.checkout import find_repository
-from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.history import find_merge_bases, is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -124,6 +124,13 @@ class Checkout:
     def get_commit_time(self, commit: str) -> datetime:
         """Return the committer's date, which anyone can set."""
         return self.store.commit(commit).committer_time
+
+    def find_fork_point(self, main: str, commit: str) -> str:
+        """Return where `commit` leaves the history of `main`, or `commit` itself if the clone does not show that."""
+        try:
+            return min(find_merge_bases(self.store, main, commit), default=commit)
+        except NotFound:
+            return commit
 
     def find_ancestor(self, tip: str, *, steps: int, root: str) -> str:
         """Return the commit `steps` first parents below `tip`. The root or a shallow clone ends the walk early."""

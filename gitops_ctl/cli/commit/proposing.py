@@ -29,7 +29,7 @@ def check_proposal(
     """
     checkout = branches.checkout
     tip = branches.find_tip()
-    base = str(checkout.repository.merge_base(tip, draft.parent) or draft.parent)
+    base = checkout.find_fork_point(tip, draft.parent)
     policy = checkout.load_policy(base, policy_path)
     if not policy.requires_review:
         hint = f"run `git rebase --autostash {tip[:12]}`, and then this command again"

@@ -17,7 +17,7 @@ from gitops_ctl.workflows.changes.draft import CommitDraft
 def choose_trust_check(branches: ReviewBranches, parent: str, *, policy_path: str) -> TrustCheck | None:
     """Return the check for a commit that stays on the current branch, or None if the commit must become a proposal."""
     checkout = branches.checkout
-    base = str(checkout.repository.merge_base(branches.find_tip(), parent) or parent)
+    base = checkout.find_fork_point(branches.find_tip(), parent)
     if branches.requires_review(policy_path):
         current = get_branch(checkout)
         if current in ("", branches.main) or current.startswith(PREFIX) or not branches.uses_pull_requests(policy_path):

@@ -4,12 +4,13 @@ At the edge of a shallow clone, Git libraries report a commit as having no paren
 commits that were never verified. Here such a parent is known to be missing, and a query that needs it raises NotFound
 (HISTORY_UNAVAILABLE) instead of guessing.
 
-Committer times only order the walk. Wrong times make it slower, never less strict.
+No result depends on committer times, which anyone can set. They only suggest which commit to read next. A walk ends when
+the parents that it has read prove its result, using that no commit is an ancestor of its own ancestors.
 """
 
 import heapq
-import itertools
-from collections.abc import Iterable, Sequence
+from collections import Counter, deque
+from collections.abc import Collection, Iterable
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -19,12 +20,11 @@ from gitops_ctl.core.repository.store import ObjectStore
 
 _LEFT: Final = 1
 _RIGHT: Final = 2
-_ONE_SIDE: Final = (_LEFT, _RIGHT)
 _BOTH: Final = _LEFT | _RIGHT
 _BELOW: Final = 4
 """Marks ancestors of a known common ancestor."""
-_EXTRA_COMMITS: Final = 16
-"""How far a walk goes on after its end, to correct for equal or wrong committer times."""
+_OVERDUE_TURN: Final = 4
+"""Every fourth step reads the commit that has waited longest, so that one old date cannot prolong a walk to the root."""
 
 
 def list_first_parents(store: ObjectStore, tip: str, *, stop: str) -> tuple[str, ...]:
@@ -72,12 +72,11 @@ def is_ancestor(store: ObjectStore, old: str, new: str) -> bool:
                 seen.add(parent)
                 # Newest first, because the rewind check asks about a commit near the tip.
                 heapq.heappush(pending, (-_get_time(store, parent), parent))
-    if missing is not None:
-        if not store.contains(old):
-            raise _unavailable_error(missing)
-        # This raises unless every missing commit is also an ancestor of `old`.
-        _AncestryWalk(store).mark_ancestors((new,), (old,))
-    return False
+    if missing is None:
+        return False
+    if not store.contains(old):
+        raise _unavailable_error(missing)
+    return _is_below(store, old, (new,))
 
 
 def find_merge_bases(store: ObjectStore, a: str, b: str) -> tuple[str, ...]:
@@ -96,23 +95,19 @@ def find_common_ancestors(store: ObjectStore, left: tuple[str, ...], right: tupl
 
     Raise NotFound if the clone ends before the result is certain.
     """
-    marks = _AncestryWalk(store).mark_ancestors(left, right)
-    ancestors = sorted(commit for commit, mark in marks.items() if mark == _BOTH)
-    if absent := [commit for commit in ancestors if not store.contains(commit)]:
+    walk = _AncestryWalk(store, left, right)
+    walk.read_to_common_ancestors()
+
+    # The walk may have ended before it saw that one of these is an ancestor of another.
+    common = set(walk.list_marked(_BOTH))
+    best = sorted(commit for commit in common if not _is_below(store, commit, common - {commit}))
+    if absent := [commit for commit in best if not store.contains(commit)]:
         raise _unavailable_error(absent[0])
-    # With wrong committer times, one result can be an ancestor of another.
-    return tuple(
-        commit
-        for commit in ancestors
-        if not _is_below(store, commit, [other for other in ancestors if other != commit])
-    )
+    return tuple(best)
 
 
 def list_commits_between(store: ObjectStore, old: str, new: str) -> tuple[str, ...]:
     """Return the commits reachable from `new` but not from `old`, parents first.
-
-    If wrong committer times make a commit's membership uncertain, it is included: verifying it twice is safe, skipping
-    it is not.
 
     Raises:
         NotFound: HISTORY_UNAVAILABLE if a commit in the range, or a parent that decides about
@@ -124,11 +119,29 @@ def list_commits_between(store: ObjectStore, old: str, new: str) -> tuple[str, .
         raise _unavailable_error(old)
     if line := _list_linear_range(store, old, new):
         return line
-    walk = _AncestryWalk(store)
-    marks = walk.mark_ancestors((new,), (old,))
-    walk.mark_further()
-    included = {commit for commit, mark in marks.items() if mark == _LEFT}
-    return _sort_parents_first(store, new, included) if new in included else ()
+    included = _subtract_ancestors(store, old, new)
+    return _sort_parents_first(store, new, included) if included else ()
+
+
+def _subtract_ancestors(store: ObjectStore, old: str, new: str) -> set[str]:
+    """Return the commits reachable from `new` but not from `old`."""
+    walk = _AncestryWalk(store, (new,), (old,))
+    walk.read_to_common_ancestors()
+
+    # `old` may still reach some of them through an unread commit. It then reaches one of the lowest too.
+    proven: set[str] = set()
+    while True:
+        included = set(walk.list_marked(_LEFT))
+        lowest = {commit for commit in included if included.isdisjoint(store.links(commit).parents)}
+        if lowest <= proven:
+            return included
+
+        for commit in sorted(lowest - proven):
+            if walk.marks[commit] == _LEFT and not _is_below(store, commit, walk.unread):
+                proven.add(commit)
+                continue
+            while walk.marks[commit] == _LEFT:
+                walk.read_next()
 
 
 def _list_linear_range(store: ObjectStore, old: str, new: str) -> tuple[str, ...]:
@@ -169,70 +182,83 @@ def list_reachable(store: ObjectStore, tips: Iterable[str]) -> tuple[str, ...]:
 
 
 class _AncestryWalk:
-    """Walks back from two sets of commits, newest first, and marks each ancestor with the sets that reach it.
+    """Walks back from two sets of commits, and marks each ancestor with the sets that are known to reach it.
 
-    The walk ends when no pending commit belongs to only one side. A missing commit is an error unless it is below a
-    common ancestor, where everything belongs to both sides anyway.
+    Attributes:
+        unread: the marked commits whose parents are not marked yet. A commit that the clone lacks stays here.
     """
 
-    def __init__(self, store: ObjectStore) -> None:
+    def __init__(self, store: ObjectStore, left: Iterable[str], right: Iterable[str]) -> None:
         self.marks: dict[str, int] = {}
+        self.unread: set[str] = set()
+        self.unread_by_mark: Counter[int] = Counter()
         self._store = store
-        self._heap: list[tuple[int, str]] = []
-        self._pending: set[str] = set()
-        self._one_sided = 0
+        self._by_time: list[tuple[int, int, str]] = []
+        self._by_arrival: deque[str] = deque()
+        self._steps = 0
+        self._mark(left, _LEFT)
+        self._mark(right, _RIGHT)
 
-    def mark_ancestors(self, left: tuple[str, ...], right: tuple[str, ...]) -> dict[str, int]:
-        for commit in left:
-            self._mark(commit, _LEFT)
-        for commit in right:
-            self._mark(commit, _RIGHT)
-        while self._one_sided:
-            _, commit = heapq.heappop(self._heap)
-            self._pending.discard(commit)
-            flags = self.marks[commit]
-            self._one_sided -= flags in _ONE_SIDE
-            links = _find_links(self._store, commit)
-            if links is None:
-                if not flags & _BELOW:
-                    raise _unavailable_error(commit)
-                continue
-            inherited = flags | _BELOW if flags & _BOTH == _BOTH else flags
-            for parent in links.parents:
-                self._mark(parent, inherited)
-        return self.marks
+    def list_marked(self, mark: int) -> list[str]:
+        return [commit for commit, known in self.marks.items() if known == mark]
 
-    def mark_further(self) -> None:
-        """Go on below the common ancestors. With equal or wrong times, one side can pass them and mark theirs alone."""
-        # A commit without parents would be rejected, so it is worth the whole history to know that it is new.
-        is_whole = any(mark == _LEFT and not self._store.links(commit).parents for commit, mark in self.marks.items())
-        for _ in itertools.count() if is_whole else range(_EXTRA_COMMITS):
-            if not self._heap:
+    def read_to_common_ancestors(self) -> None:
+        """Read on until both sides reach every unread commit."""
+        while self.unread_by_mark[_LEFT] or self.unread_by_mark[_RIGHT]:
+            self.read_next()
+
+    def read_next(self) -> None:
+        """Mark the parents of one unread commit. Raise NotFound if the clone has none of these commits."""
+        self._steps += 1
+        while self._by_time and self._by_arrival:
+            is_overdue_turn = self._steps % _OVERDUE_TURN == 0
+            commit = self._by_arrival.popleft() if is_overdue_turn else heapq.heappop(self._by_time)[-1]
+            if commit in self.unread:
+                self.unread.remove(commit)
+                self.unread_by_mark[self.marks[commit]] -= 1
+                self._mark(self._store.links(commit).parents, _pass_down(self.marks[commit]))
                 return
-            _, commit = heapq.heappop(self._heap)
-            self._pending.discard(commit)
-            if (links := _find_links(self._store, commit)) is None:
+        raise _unavailable_error(min(self.unread, key=lambda commit: (self.marks[commit], commit)))
+
+    def _mark(self, commits: Iterable[str], flags: int) -> None:
+        """Add `flags` to these commits, and at once to their ancestors as far as those are marked."""
+        pending = [(commit, flags) for commit in commits]
+        while pending:
+            commit, added = pending.pop()
+            known = self.marks.get(commit, 0)
+            now = known | added
+            if now == known:
                 continue
-            for parent in links.parents:
-                self._mark(parent, _BOTH | _BELOW)
 
-    def _mark(self, commit: str, flags: int) -> None:
-        known = self.marks.get(commit, 0)
-        now = known | flags
-        if now == known:
-            return
-        self.marks[commit] = now
-        if commit in self._pending:
-            self._one_sided += (now in _ONE_SIDE) - (known in _ONE_SIDE)
-            return
-        self._one_sided += now in _ONE_SIDE
-        self._pending.add(commit)
-        heapq.heappush(self._heap, (-_get_time(self._store, commit), commit))
+            self.marks[commit] = now
+            if not known:
+                self._enqueue(commit)
+            elif commit in self.unread:
+                self.unread_by_mark[known] -= 1
+                self.unread_by_mark[now] += 1
+            else:
+                pending += [(parent, _pass_down(now)) for parent in self._store.links(commit).parents]
+
+    def _enqueue(self, commit: str) -> None:
+        self.unread.add(commit)
+        self.unread_by_mark[self.marks[commit]] += 1
+        if links := _find_links(self._store, commit):
+            heapq.heappush(self._by_time, (-links.time, len(self.marks), commit))
+            self._by_arrival.append(commit)
 
 
-def _is_below(store: ObjectStore, old: str, others: Sequence[str]) -> bool:
-    """Return True if `old` is reachable from `others`, reading no more history than the walk needs."""
-    return bool(others) and _AncestryWalk(store).mark_ancestors((old,), tuple(others)).get(old, 0) & _BOTH == _BOTH
+def _pass_down(mark: int) -> int:
+    """Return what the parents of a commit with this mark get."""
+    return mark | _BELOW if mark == _BOTH else mark
+
+
+def _is_below(store: ObjectStore, old: str, others: Collection[str]) -> bool:
+    """Return True if `old` is reachable from `others`. Raise NotFound if it could be behind a missing commit."""
+    walk = _AncestryWalk(store, (old,), others)
+    # What `old` itself reaches cannot lead back to it.
+    while walk.marks[old] == _LEFT and walk.unread_by_mark[_RIGHT]:
+        walk.read_next()
+    return walk.marks[old] != _LEFT
 
 
 def _sort_parents_first(store: ObjectStore, tip: str, included: set[str]) -> tuple[str, ...]:

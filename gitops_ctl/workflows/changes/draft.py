@@ -247,10 +247,11 @@ def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate
 
 def _read_history(checkout: Checkout, path: str) -> Iterator[bytes]:
     """Yield the last committed versions of a file. `git revert --no-commit` and `git restore` bring those back."""
-    arguments = ("--max-count=20", "HEAD", "--branches", "--remotes", "--", f":(literal){path}")
-    for commit in run_git("rev-list", *arguments, directory=checkout.path).split():
-        if entry := find_entry(checkout.store, checkout.store.links(commit).tree, path):
-            yield checkout.store.blob(entry.id)
+    # One limit for all branches would choose the commits by their dates.
+    for revisions in (("--topo-order", "--max-count=20", "HEAD"), ("--branches", "--remotes", "--not", "HEAD")):
+        for commit in run_git("rev-list", *revisions, "--", f":(literal){path}", directory=checkout.path).split():
+            if entry := find_entry(checkout.store, checkout.store.links(commit).tree, path):
+                yield checkout.store.blob(entry.id)
 
 
 def _require_tracked(missing: Collection[str]) -> None:

@@ -204,7 +204,8 @@ def _find_base(root: Path) -> str:
         return ""
     for revision in ("@{upstream}", "HEAD"):
         with suppress(Refused):  # there is no upstream branch, or no commit yet
-            return run_git("merge-base", revision, "HEAD", directory=root)
+            # Of several merge bases, Git would choose by date.
+            return min(run_git("merge-base", "--all", revision, "HEAD", directory=root).split())
     return ""
 
 

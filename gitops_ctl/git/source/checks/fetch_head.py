@@ -20,7 +20,7 @@ from gitops_ctl.core.errors import BlockedError, NotFound, TransientError
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.clones.layout import LOCAL_REF_PREFIX
 from gitops_ctl.core.repository.commit_builder import create_alternate_repository
-from gitops_ctl.core.repository.history import find_merge_bases
+from gitops_ctl.core.repository.history import find_merge_bases, list_commits_between
 from gitops_ctl.core.repository.remote.fetch import FetchLimits, FetchRequest, Ref
 from gitops_ctl.core.repository.remote.transport import GitTransport
 from gitops_ctl.core.repository.store import ObjectStore
@@ -81,7 +81,7 @@ async def fetch_head(head: HeadRequest, *, git: GitTransport, clones: CloneCache
         if tip != head.head:
             message = f"pull request {head.number} is at {tip}, but the forge lists {head.head}; it will be retried"
             raise TransientError(message, code=ErrorCode.FETCH_FAILED)
-        if not await asyncio.to_thread(_has_merge_base, repository, head):
+        if not await asyncio.to_thread(_has_enough_history, repository, head):
             await git.fetch(replace(request, ref=head.request.ref, known=head.head))
         yield repository
     finally:
@@ -121,11 +121,12 @@ def _create_repository(workdir: Path, head: HeadRequest) -> Path:
     return repository
 
 
-def _has_merge_base(repository: Path, head: HeadRequest) -> bool:
-    """Return True unless the search for the merge base of a pull request's head and base reaches a missing commit."""
+def _has_enough_history(repository: Path, head: HeadRequest) -> bool:
+    """Return True unless the search for a pull request's merge base, or for its commits, reaches a missing commit."""
     with ObjectStore.open(repository) as store:
         try:
             find_merge_bases(store, head.base, head.head)
+            list_commits_between(store, head.base, head.head)
         except NotFound:
             return False
     return True

@@ -165,28 +165,12 @@ def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
         assert is_ancestor(store, one, other) == (one in repo.git("rev-list", other).split())
 
 
-@pytest.mark.parametrize("seed", seeds(6))
-def test_wrong_committer_times_never_take_a_commit_out_of_the_range(repo, open_store, seed):
-    dice = random.Random(seed)
-    graph = Graph(repo)
-    for number in range(40):
-        known = list(graph.ids)
-        parents = dice.sample(known[-6:], min(len(known), dice.choice((1, 1, 2)))) if known else []
-        graph.commit(f"c{number}", *parents, time=dice.randrange(10_000))
-    store = open_store(repo)
-    ids = list(graph.ids.values())
-    for _ in range(25):
-        one, other = dice.sample(ids, 2)
-        result = set(list_commits_between(store, one, other))
-        everything = set(repo.git("rev-list", other).split())
-        assert everything - set(repo.git("rev-list", one).split()) <= result <= everything
-
-
 class ShallowHistory:
     """Numbered commits, of which a clone has only some."""
 
     def __init__(self, parents: dict[str, tuple[str, ...]], *, times: dict[str, int], held: set[str]) -> None:
         self._links = {item: SimpleNamespace(parents=parents[item], time=times[item]) for item in held}
+        self.read: set[str] = set()
 
     def contains(self, commit: str) -> bool:
         return commit in self._links
@@ -194,6 +178,7 @@ class ShallowHistory:
     def links(self, commit: str) -> SimpleNamespace:
         if commit not in self._links:
             raise NotFound(commit, code=ErrorCode.HISTORY_UNAVAILABLE)
+        self.read.add(commit)
         return self._links[commit]
 
 
@@ -251,3 +236,95 @@ def test_a_slow_clock_brings_no_older_commit_into_the_range_of_a_merge(repo, ope
     result = list_commits_between(open_store(repo), graph.ids["main"], graph.ids["merge"])
 
     assert graph.names(result) == ["side", "merge"]
+
+
+def build_random_parents(dice: random.Random, count: int) -> dict[str, tuple[str, ...]]:
+    """A history with merges, criss-crosses, old branches and now and then a second root."""
+    parents: dict[str, tuple[str, ...]] = {}
+    for number in range(count):
+        near = list(parents)[-dice.choice((2, 4, 30)) :]
+        wanted = dice.choices((0, 1, 2, 3), weights=(1, 40, 20, 1))[0]
+        parents[str(number)] = tuple(dice.sample(near, min(len(near), wanted)))
+    return parents
+
+
+def list_clocks(dice: random.Random, names: list[str]) -> list[dict[str, int]]:
+    """Right, equal, backward and random times, and right ones with a few that are far off."""
+    return [
+        {name: int(name) for name in names},
+        dict.fromkeys(names, 7),
+        {name: -int(name) for name in names},
+        {name: dice.randrange(1000) for name in names},
+        {name: int(name) + dice.choices((0, -1000, 1000), weights=(15, 2, 1))[0] for name in names},
+    ]
+
+
+def collect_ancestors(parents: dict[str, tuple[str, ...]]) -> dict[str, set[str]]:
+    reached: dict[str, set[str]] = {}
+    for name, own in parents.items():
+        reached[name] = {name}.union(*(reached[parent] for parent in own))
+    return reached
+
+
+def ask_all(store, old, new):
+    """The range, the merge bases and the ancestry of two commits, with None where the clone is too short to tell."""
+    answers = []
+    for question in (list_commits_between, find_merge_bases, is_ancestor):
+        try:
+            answers.append(question(store, old, new))
+        except NotFound:
+            answers.append(None)
+    return answers
+
+
+@pytest.mark.parametrize("seed", seeds(6))
+@pytest.mark.parametrize("is_shallow", [False, True])
+def test_every_clock_gives_the_plain_difference_of_sets(seed, is_shallow):
+    dice = random.Random(seed)
+    told = 0
+    for _ in range(25):
+        parents = build_random_parents(dice, 80)
+        names = list(parents)
+        reached = collect_ancestors(parents)
+        held = set(names[dice.randint(1, 20) :]) - {dice.choice(names)} if is_shallow else set(names)
+        stores = [ShallowHistory(parents, times=times, held=held) for times in list_clocks(dice, names)]
+        for _ in range(10):
+            old, new = dice.sample(names, 2)
+            first, *others = [ask_all(store, old, new) for store in stores]
+            assert others == [first] * len(others)
+            assert is_shallow or None not in first
+
+            between, bases, descends = first
+            common = reached[old] & reached[new]
+            best = common.difference(*(reached[name] - {name} for name in common))
+            assert between is None or set(between) == reached[new] - reached[old]
+            assert bases in (None, tuple(sorted(best)))
+            assert descends in (None, old in reached[new])
+            told += between is not None
+    assert told > 15
+
+
+def test_a_slow_clock_on_the_main_line_does_not_bring_an_accepted_commit_into_a_later_merge():
+    parents = {"0": (), **{str(number): (str(number - 1),) for number in range(1, 41)}}
+    parents |= {"first": ("40",), "ann": ("40",), "second": ("ann",), "slow": ("ann",), "left": ("slow",)}
+    parents |= {"merge-1": ("left", "first"), "merge-2": ("merge-1", "second")}
+    times = {name: at for at, name in enumerate(parents)} | {"slow": -1000}
+    store = ShallowHistory(parents, times=times, held=set(parents))
+
+    assert list_commits_between(store, "merge-1", "merge-2") == ("second", "merge-2")
+
+
+@pytest.mark.parametrize("wrong", ["", "main", "side", "merge", "tip", "all"])
+@pytest.mark.parametrize("time", [0, 10**9])
+def test_the_walks_for_a_new_merge_read_no_more_of_a_long_history_than_of_a_short_one(wrong, time):
+    def count_read(length):
+        parents = {"0": (), **{str(number): (str(number - 1),) for number in range(1, length + 1)}}
+        parents |= {"side": (str(length - 3),), "main": (str(length),), "merge": ("main", "side"), "tip": ("merge",)}
+        times = {name: time if wrong in (name, "all") else 1 + at for at, name in enumerate(parents)}
+        store = ShallowHistory(parents, times=times, held=set(parents))
+        assert list_commits_between(store, "main", "merge") == ("side", "merge")
+        assert list_commits_between(store, "merge", "tip") == ("tip",)
+        assert find_merge_bases(store, "main", "side") == (str(length - 3),)
+        return len(store.read)
+
+    assert count_read(1000) == count_read(100)
