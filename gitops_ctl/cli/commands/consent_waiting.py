@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from gitops_ctl.workflows.changes.waiting import WaitingPlan, WaitingWork
 
 _PLAN_CONSENTS: Final = {
-    "management-change": ("ManagementChange", "change a login, or management access without a rollback"),
+    "management-change": ("ManagementChange", "change a login, remove a secret, or risk management access"),
     "mass-removal": ("MassRemoval", "remove much of the configuration"),
 }
 

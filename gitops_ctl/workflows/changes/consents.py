@@ -14,7 +14,7 @@ from gitops_ctl.devices.config.explain.next_plan import predict_plan
 
 _ANNOTATIONS: Final = {str(kind): annotation for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items()}
 _RISKS: Final = {
-    _ANNOTATIONS["ManagementChange"]: "changes a login, or management access without a rollback",
+    _ANNOTATIONS["ManagementChange"]: "changes a login, removes a secret, or risks management access",
     _ANNOTATIONS["MassRemoval"]: "removes much of the configuration",
     ANNOTATION_ALLOW_HALTED_CHANGE: "was halted, or held after a restore",
 }

@@ -75,6 +75,7 @@ class DeviceDiff:
         pending: what already differed on the device, which such a change writes too; see `observation.add_comparison`.
         staying: the values that have left the data and stay on the device; see `removals.judge_removals`.
         removable: those of them that the commit can choose to remove, by setting `spec.removals` to `removals`.
+        lost_secrets: the keys of the secrets that entries lose while they stay.
     """
 
     namespace: str
@@ -89,6 +90,7 @@ class DeviceDiff:
     staying: tuple[DataChange, ...] = ()
     removable: tuple[DataChange, ...] = ()
     removals: tuple[JsonObject, ...] = ()
+    lost_secrets: tuple[str, ...] = ()
 
     @property
     def data_changes(self) -> Sequence[DataChange]:

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.lost_secrets import describe_lost_secrets
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.drivers.base import LockoutFinder
 from gitops_ctl.devices.drivers.lockouts import describe_lockout
@@ -25,6 +26,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 _NEEDS_CONSENT: Final = "so it will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
 _WAITS_FOR_CONSENT: Final = "It will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
+_OTHERWISE_WAITS: Final = "Otherwise the write will probably wait for the consent management-change"
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +73,9 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
     if old is None:
         return
     yield from _forecast_management_consent(write, blocks, lacks_rollback=lacks_rollback)
+    if write.diff.lost_secrets:
+        cause = describe_lost_secrets(write.diff.lost_secrets)
+        yield WriteObstacle("ManagementChange", f"{cause}. {_OTHERWISE_WAITS}", cause)
     yield from _forecast_mass_removal(old, write.new, write.diff.changes)
 
 

@@ -51,7 +51,7 @@ SAVE_NOTE: Final = "the last write is not saved to startup yet, so it is saved t
 _FOREIGN_NOTE: Final = "not in Git; it stays until it is adopted, or its removal is signed"
 _CONSENT_RISKS: Final = {
     "MassRemoval": "removes much of the configuration",
-    "ManagementChange": "changes management access",
+    "ManagementChange": "changes management access or removes a secret",
 }
 
 

@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.explain.device_diff import DOUBTFUL_NOTE, LEFT_NO
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.lost_secrets import name_lost_secrets
 from gitops_ctl.devices.config.explain.removal_data import drop_values, list_cuts
 from gitops_ctl.devices.config.explain.removal_lines import RemovalLine, RemovalReader, merge_lines
 from gitops_ctl.devices.config.explain.removal_plan import AssumedDevice, Outcomes, RemovalOutcome, adopt
@@ -130,15 +131,17 @@ class RemovalJudge:
         offered = [*due, *self._render_removals(offer)]
 
         shown = _ShownRemovals(diff)
-        for version, (outcomes, restored) in zip(versions, predictions, strict=True):
+        for version, (outcomes, plan) in zip(versions, predictions, strict=True):
             if offer:
                 outcomes = _mark_removable(outcomes, version.device.predict(offered)[0])  # noqa: PLW2901
             shown.add(version, outcomes)
             shown.correct_effects(version, outcomes, self._whole)
             if version.diff is diff:
-                shown.restore([change for change in restored if change.key in self._keys], self._describe_restore)
+                restored = [change for change in plan.changes if change.restores and change.key in self._keys]
+                shown.restore(restored, self._describe_restore)
 
-        judged = shown.build()
+        lost_secrets = (name for _, plan in predictions for name in name_lost_secrets(plan, self._profile))
+        judged = replace(shown.build(), lost_secrets=tuple(dict.fromkeys(lost_secrets)))
         if self._is_replaced:
             return replace(judged, staying=add_note(judged.staying, _UNOWNED_CHASSIS))
         if not judged.removable:

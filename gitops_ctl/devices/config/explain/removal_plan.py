@@ -10,7 +10,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, Dri
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.devices.yang.lists.foreign import ListPolicy, plan_foreign_entries
 from gitops_ctl.devices.yang.plan.diff import compute_plan
-from gitops_ctl.devices.yang.plan.model import Change
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail, find_entry
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.removals import add_claims, claim_earlier
@@ -91,14 +91,14 @@ class AssumedDevice:
                 built.children[node_id] = shown
         return built
 
-    def predict(self, removals: Sequence[DesiredConfig]) -> tuple[Outcomes, list[Change]]:
-        """Return the outcome of each deleted node in a write with these `spec.removals`, and the values that it restores."""
+    def predict(self, removals: Sequence[DesiredConfig]) -> tuple[Outcomes, ConfigPlan]:
+        """Return the outcome of each deleted node in a write with these `spec.removals`, and the plan of that write."""
         plan = compute_plan(self.after, self.tree, add_claims(self.owned, claim_earlier(removals, self.tree)))
         plan = plan_foreign_entries(plan, self.after, self.tree, self.profile, self.lists)
         result = plan.edit.build_result()
         judged = {trail: _judge(trail, self.tree, result) for trail in self.deleted}
         outcomes = {trail: outcome for trail, outcome in judged.items() if outcome is not None}
-        return outcomes, [change for change in plan.changes if change.restores]
+        return outcomes, plan
 
 
 def adopt(data: DesiredConfig, profile: DeviceProfile) -> Ownership:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.worker.state import PlanSummary
 from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock, RunningConfig
 from gitops_ctl.devices.drivers.base import ManagementPath
@@ -45,3 +46,8 @@ def risks_access(comparison: DeviceComparison, management: ManagementPath) -> bo
     if comparison.mode.has_rollback_timer:
         return False
     return any(map(management.is_cut_by, comparison.changes))
+
+
+def is_incomparable(change: Change) -> bool:
+    """Return True for a change of a secret that is sent only because it is unknown whether the device has the value."""
+    return change.is_secret and (change.operation == "update" or change.desired != REDACTED)

@@ -18,14 +18,15 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.redact import REDACTED, redact_text
+from gitops_ctl.core.redact import redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
+from gitops_ctl.devices.config.explain.lost_secrets import describe_lost_secrets, name_lost_secrets
 from gitops_ctl.devices.config.model import digest_write
 from gitops_ctl.devices.config.objects import list_signed_entries
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
-from gitops_ctl.devices.config.worker.comparison import DeviceComparison, risks_access
+from gitops_ctl.devices.config.worker.comparison import DeviceComparison, is_incomparable, risks_access
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlannedConfig, build_blocker, limit_notes
@@ -268,11 +269,12 @@ class ConfigPlanner:
         if lockout_risks:
             notes = limit_notes([self.mask.redact_referenced(describe_lockout(lockout_risks)), *notes])
 
-        # A person must sign for a plan that removes much, or that may cut people or the worker off from the device.
+        # A person must sign for a plan that removes much or a secret, or that may cut people or the worker off from the device.
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
-        if management is not None and (
-            lockout_risks or await self._run(lambda: risks_access(comparison, management.path))
-        ):
+        needs_consent = bool(lockout_risks or plan.lost_secrets)
+        if management is not None and not needs_consent:
+            needs_consent = await self._run(lambda: risks_access(comparison, management.path))
+        if needs_consent:
             consents.append("ManagementChange")
 
         # A save that is still due from the last write is a write too, so the plan announces it even without changes.
@@ -416,7 +418,7 @@ class ConfigPlanner:
         The recovery of an interrupted write uses this, because it has no plan to check against.
         """
         plan = self._plan(payload, self._read_ownership(), self._store.status.reported_lists or ())
-        return all(map(_is_incomparable, plan.changes))
+        return all(map(is_incomparable, plan.changes))
 
     def _digest_inputs(self, *more: object) -> str:
         """Return a cache key: the digest of the spec, its secrets, the release, the stored ownership, and `more`."""
@@ -484,6 +486,8 @@ class ConfigPlanner:
         # The steps depend on the values, and a plan with an unread Secret has placeholders for some.
         notes = () if self.unread_secrets else profile.dialect.describe_steps(plan)
         foreign_notes, names_all_foreign = describe_unlisted_foreign(plan)
+        lost_secrets = tuple(map(self.mask.redact_referenced, name_lost_secrets(plan, profile)))
+        secret_notes = [describe_lost_secrets(lost_secrets)] if lost_secrets else []
 
         adopted = None
         if not is_written:
@@ -505,10 +509,11 @@ class ConfigPlanner:
                 *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
             ),
             overridden=tuple(self._render().overridden),
+            lost_secrets=lost_secrets,
             resends=self._driver.list_resends(plan) if is_written else [],
             held=plan.held,
             list_ids=tuple(list_id for list_id, record in plan.lists.items() if record.is_whole and names_all_foreign),
-            notes=limit_notes([self.mask.redact_referenced(note) for note in (*foreign_notes, *notes)]),
+            notes=limit_notes([self.mask.redact_referenced(note) for note in (*secret_notes, *foreign_notes, *notes)]),
             pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
             adopted=None if adopted == store.status.ownership else adopted,
         )
@@ -586,8 +591,3 @@ def _require_within_limit(length: int) -> None:
             f"the record of what this object owns takes {length} bytes, and status holds {MAX_OWNERSHIP_LENGTH}; "
             "move some top-level keys to a second object"
         )
-
-
-def _is_incomparable(change: Change) -> bool:
-    """Return True for a change of a secret that is sent only because it is unknown whether the device has the value."""
-    return change.is_secret and (change.operation == "update" or change.desired != REDACTED)

@@ -27,6 +27,7 @@ class PlanSummary(msgspec.Struct, frozen=True, kw_only=True):
     Attributes:
         blockers: the reason and the message of what keeps the plan from being written.
         overridden: the pointers of the entries whose community is revoked.
+        lost_secrets: the keys of the secrets that entries lose while they stay.
         resends: what a write sends besides the changes.
         held: the foreign entries that stay.
         list_ids: of the lists whose foreign entries the plan all removes, and shows.
@@ -51,6 +52,7 @@ class PlanSummary(msgspec.Struct, frozen=True, kw_only=True):
     pending_length: int
     adopted: str | None
     overridden: tuple[str, ...] = ()
+    lost_secrets: tuple[str, ...] = ()
 
 
 class LastResult[T]:

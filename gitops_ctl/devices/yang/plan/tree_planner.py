@@ -126,6 +126,8 @@ class TreePlanner:
                 continue
             owned_id = find_owned_id(child, owned, self.mask)
             record = confirm_record(owned.children.get(owned_id), child)
+            if record is not None and _is_type_of_kept_secret(child, record, declared):
+                continue  # without its type, the device would take the secret for another
             if record is not None:
                 plans[owned_id] = self._plan_node(None, child, record, observed, trail)
             elif is_in_atomic and _has_settings(child):
@@ -427,6 +429,12 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> Node
     if owned.keep or observed.is_default:
         return NodePlan()
     return NodePlan(EditNode("remove", None, observed), pending=owned)
+
+
+def _is_type_of_kept_secret(observed: ConfigNode, owned: Ownership, declared: dict[NodeId, ConfigNode]) -> bool:
+    """Return True for a write-only leaf beside a secret that is `(on device)`. `declared` are its declared siblings."""
+    is_write_only = bool(owned.fingerprint) and not observed.schema.secret
+    return is_write_only and any(node.kept and node.secret for node in declared.values())
 
 
 def _restore_unmapped(original: ConfigNode, observed: ConfigNode | None) -> Iterator[EditNode]:

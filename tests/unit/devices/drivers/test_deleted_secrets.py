@@ -5,6 +5,7 @@ from copy import deepcopy
 import pytest
 
 from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.explain.lost_secrets import name_lost_secrets
 from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
 from gitops_ctl.devices.drivers.importing import load_importer
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -36,8 +37,12 @@ class Device:
         observed = load_importer(self._driver).parse(build_xml(self.render(self._data), redact=False), self._profile)
         return compute_plan(self.render(data), observed, self._owned)
 
+    def name_lost(self, data):
+        return name_lost_secrets(self.plan(data), self._profile)
+
     def adopt(self, data):
-        self._owned = self.plan(data).ownership
+        owned = self.plan(data).ownership
+        self._owned = owned if owned.children else EARLIER_WRITE
 
     def write(self, data):
         self.adopt(data)
@@ -71,7 +76,7 @@ def list_rotations(driver, keys):
                 yield paths[0], lambda value, row=row: set_secrets(row, tables, value)
 
 
-@pytest.mark.parametrize(
+for_each_table = pytest.mark.parametrize(
     ("driver", "keys"),
     [
         ("XE", ["ntp"]),
@@ -80,6 +85,9 @@ def list_rotations(driver, keys):
         pytest.param("XR", [], marks=pytest.mark.slow),
     ],
 )
+
+
+@for_each_table
 def test_only_a_return_to_on_device_sends_the_earlier_secret(driver, keys):
     came_back = set()
     stayed_away = set()
@@ -102,6 +110,67 @@ def test_only_a_return_to_on_device_sends_the_earlier_secret(driver, keys):
 
     assert tried
     assert (came_back, stayed_away) == (set(), set())
+
+
+@for_each_table
+def test_each_secret_that_its_entry_loses_is_named_and_on_device_brings_the_earlier_one_back(driver, keys):
+    wrong = set()
+    tried = 0
+    for path, build in list_rotations(driver, keys):
+        device = Device(driver, build(OLD))
+        if not all(device.render(build(value)) for value in (None, OLD, NEW, KEPT_SECRET)):
+            continue
+        device.adopt(build(None))  # the secret was set by hand
+        device.write(build(NEW))
+        tried += 1
+
+        is_removed = any(
+            change.operation == "remove" and change.is_redacted for change in device.plan(build(None)).changes
+        )
+        comes_back = OLD in list_sent(device.plan(build(KEPT_SECRET)).edit)
+        if bool(device.name_lost(build(None))) != is_removed or not comes_back:
+            wrong.add(path)
+
+    assert tried
+    assert wrong == set()
+
+
+def build_guest(**values):
+    return {"aaa": {"usernames": [{"name": "guest", **values}]}}
+
+
+def build_chain(*numbers):
+    return {
+        "key_chains": [{"name": "OSPF", "keys": [{"id": str(number), "key_string_key": NEW} for number in numbers]}]
+    }
+
+
+def build_bgp(*hosts):
+    neighbors = [{"ip": f"192.0.2.{host}", "remote_as": 64501, "password": NEW} for host in hosts]
+    return {"routing": {"bgp": {"as_number": 64500, "neighbors": neighbors}}}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    ("old", "new", "lost"),
+    [
+        (build_guest(password=NEW), build_guest(), ("aaa.usernames[name=guest].password",)),
+        (build_guest(password=NEW), build_guest(secret=NEW), ()),
+        (build_guest(password=NEW), {}, ()),
+        ({"system": {"enable_secret": NEW}}, {}, ("system.enable_secret",)),
+        ({"system": {"enable_password": NEW}}, {"system": {"enable_secret": NEW}}, ()),
+        (build_chain(1), build_chain(), ("key_chains[name=OSPF].keys[id=1].key_string_key",)),
+        (build_chain(1, 2), build_chain(2), ()),
+        (build_chain(1), build_chain(2), ()),
+        (build_chain(1), {}, ()),
+        (build_bgp(1), build_bgp(), ()),
+        ({"snmp_server": {"snmp_communities": [{"name": NEW, "permission": "ro"}]}}, {}, ()),
+    ],
+)
+def test_a_secret_is_not_lost_if_it_has_a_successor_or_goes_with_its_entry(old, new, lost):
+    device = Device("XE", old)
+    device.adopt(old)
+    assert device.name_lost(new) == lost
 
 
 def test_a_password_that_a_secret_has_displaced_stays_away():
