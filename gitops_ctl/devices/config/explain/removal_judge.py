@@ -17,11 +17,12 @@ from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.lost_secrets import name_lost_secrets
+from gitops_ctl.devices.config.explain.removal_commands import correct_trees
 from gitops_ctl.devices.config.explain.removal_data import drop_values, list_cuts
 from gitops_ctl.devices.config.explain.removal_lines import RemovalLine, RemovalReader, merge_lines
 from gitops_ctl.devices.config.explain.removal_plan import AssumedDevice, Outcomes, RemovalOutcome, adopt
 from gitops_ctl.devices.config.removals import identify_removal, list_due, render_removals
-from gitops_ctl.devices.yang.data.diff import add_note
+from gitops_ctl.devices.yang.data.diff import DataDiff, add_note
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, build_data_tree
 from gitops_ctl.devices.yang.lists.foreign import ListPolicy
 from gitops_ctl.devices.yang.plan.model import Change
@@ -141,7 +142,7 @@ class RemovalJudge:
                 shown.restore(restored, self._describe_restore)
 
         lost_secrets = (name for _, plan in predictions for name in name_lost_secrets(plan, self._profile))
-        judged = replace(shown.build(), lost_secrets=tuple(dict.fromkeys(lost_secrets)))
+        judged = replace(shown.build(self._new), lost_secrets=tuple(dict.fromkeys(lost_secrets)))
         if self._is_replaced:
             return replace(judged, staying=add_note(judged.staying, _UNOWNED_CHASSIS))
         if not judged.removable:
@@ -271,7 +272,9 @@ class _ShownRemovals:
 
         # Only the commit's own diff has a line for an update, or for a default.
         unlisted = (RemovalOutcome.UNMANAGED, RemovalOutcome.UNKNOWN)
-        self._lines += (replace(line, is_implied=False) for line in lines if line.outcome not in unlisted)
+        self._lines += (
+            replace(line, is_implied=False, is_earlier=True) for line in lines if line.outcome not in unlisted
+        )
         listed = {change.steps for change in self._changes}
         for change in version.diff.changes:
             if by_path.get(change.path) is RemovalOutcome.REMOVED and change.steps not in listed:
@@ -304,7 +307,7 @@ class _ShownRemovals:
         self._data += described
         self._restored += (change.steps for change in described)
 
-    def build(self) -> DeviceDiff:
+    def build(self, new: DeclaredSpec) -> DeviceDiff:
         lines = list(merge_lines(self._lines))
         removed = [
             replace(line.change, note=DOUBTFUL_NOTE) if line.is_doubtful else line.change
@@ -319,11 +322,22 @@ class _ShownRemovals:
             self._diff,
             notes=tuple(dict.fromkeys(self._notes)),
             changes=tuple(self._changes),
-            data=replace(self._diff.data, changes=tuple(data)),
+            data=replace(self._correct_trees(lines, new), changes=tuple(data)),
             staying=tuple(self._describe_staying(line) for line in lines if line.outcome.is_staying),
             removable=tuple(line.change for line in lines if line.outcome is RemovalOutcome.REMOVABLE),
             pending=self._build_pending(),
         )
+
+    def _correct_trees(self, lines: Sequence[RemovalLine], new: DeclaredSpec) -> DataDiff:
+        data = self._diff.data
+        if data.changes and data.dialect is None:  # of many different changes, only the first have trees
+            return data
+        if not any(line.is_earlier == (line.outcome >= RemovalOutcome.REMOVED) for line in lines):
+            return data
+
+        dialect = new.profile.dialect
+        declared = build_data_tree(dialect.tables, new.configuration, new.secrets)
+        return correct_trees(replace(data, dialect=dialect), lines, declared)
 
     def _describe_staying(self, line: RemovalLine) -> DataChange:
         steps = line.change.steps

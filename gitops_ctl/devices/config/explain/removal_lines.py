@@ -13,6 +13,8 @@ class RemovalLine:
     """One value that has left the data, as a removal, and what the write does to it.
 
     Attributes:
+        data, node: the data that had the value, and its node there. Of a list, it has only the items that are meant.
+        is_earlier: an earlier commit has deleted it.
         is_drifted: the device has another value than the data had, which `change` shows.
         is_implied: the line of an update says the same, so this one is shown only if the value stays.
         is_doubtful: the value was in the data only for a while, so it may never have been on the device.
@@ -20,6 +22,9 @@ class RemovalLine:
 
     change: DataChange
     outcome: RemovalOutcome
+    data: DataNode
+    node: DataNode
+    is_earlier: bool = False
     is_drifted: bool = False
     is_implied: bool = False
     is_doubtful: bool = False
@@ -53,11 +58,13 @@ class RemovalReader:
             if outcome is None:
                 return [], change
             rest = replace(change, operation="create", old="") if outcome.is_staying else change
-            return [RemovalLine(_describe_part(node), outcome, is_implied=True)], rest
+            return [self._build_part(node, outcome, is_implied=True)], rest
 
         if (value := self._drifted.get(node.pointer)) is not None:
             change = replace(change, old=format_text(value))
-        return [RemovalLine(change, self._find_nearest(node.pointer), is_drifted=value is not None)], None
+        return [
+            RemovalLine(change, self._find_nearest(node.pointer), self._before, node, is_drifted=value is not None)
+        ], None
 
     def _split_list(self, change: DataChange, node: DataNode) -> tuple[list[RemovalLine], DataChange | None] | None:
         """Split the change of a list of values by the outcomes of its items. Return None if it need not be split."""
@@ -72,7 +79,7 @@ class RemovalReader:
             return None
 
         lines = [
-            RemovalLine(_describe_part(replace(node, items=tuple(part))), outcome, is_implied=is_update)
+            self._build_part(replace(node, items=tuple(part)), outcome, is_implied=is_update)
             for outcome, part in items.items()
             if outcome is not None
         ]
@@ -84,6 +91,9 @@ class RemovalReader:
         staying = {item for outcome, part in items.items() if outcome and outcome.is_staying for item in part}
         old = describe_values(replace(node, items=tuple(item for item in node.items if item not in staying)), None).old
         return lines, None if staying and old == change.new else replace(change, old=old)
+
+    def _build_part(self, node: DataNode, outcome: RemovalOutcome, *, is_implied: bool) -> RemovalLine:
+        return RemovalLine(_describe_part(node), outcome, self._before, node, is_implied=is_implied)
 
     def _find(self, pointer: str) -> RemovalOutcome | None:
         return self._at.get(pointer) or self._below.get(pointer)

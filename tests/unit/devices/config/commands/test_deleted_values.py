@@ -181,3 +181,23 @@ def test_the_values_of_a_merged_branch_are_asked_about(repo):  # noqa: F811
     repo.git("merge", "--no-ff", "-m", "Merge", "topic")
     (problem,) = list_problems(repo, base)
     assert "vlan.vlans[id=30]" in problem.message
+
+
+def list_commands(done):
+    _, _, commands = done.out.partition("The edit as IOS commands")
+    return [line.strip() for line in commands.partition("\n\n")[0].splitlines()[1:]]
+
+
+@pytest.mark.parametrize(
+    ("is_earlier", "answer", "commands"),
+    [
+        (False, "leave", ["vlan 30", "vlan 10", "name staff"]),
+        (False, "remove", ["no vlan 20", "vlan 30", "vlan 10", "name staff"]),
+        (True, "leave", []),
+        (True, "remove", ["no vlan 20"]),
+    ],
+)
+def test_the_printed_commands_are_those_of_the_write(edited, is_earlier, answer, commands):
+    if is_earlier:
+        edited.commit()
+    assert list_commands(edited.commit("--enforce", "--deleted-values", answer)) == commands
