@@ -59,7 +59,7 @@ def try_change(
     read from --file or stdin. Without a change, it checks the folder for mistakes between devices.
 
     The exit code is 2 for all that the controller would hold, such as an outage or a lockout. Otherwise it is 1 for an
-    error, or if a backup or a sheet is too large or damaged.
+    error, if a backup or a sheet is too large or damaged, or if a backup is cut off and the change can disturb traffic.
 
     \b
       gitops-ctl try example dist-1 'interface Te1/0/2' 'switchport trunk allowed vlan 30'
@@ -93,4 +93,4 @@ def try_change(
         write_result(CommandResult("Trial", report.to_json(), Table((), ()), tuple(victims)), form=output)
     if verdict.is_held:
         return _EXIT_HELD
-    return _EXIT_INCOMPLETE if verdict.site.lost else 0
+    return _EXIT_INCOMPLETE if verdict.is_incomplete else 0

@@ -119,6 +119,8 @@ class TrialReport:
         return {
             "outage": verdict.has_outage,
             "held": verdict.is_held,
+            "incomplete": verdict.is_incomplete,
+            "cutOff": [str(file) for file in verdict.cut_off],
             "consequences": [
                 encode_consequence(item, self._lines.find_cause, consent="missing" if item in held else None)
                 for item in verdict.consequences
@@ -176,7 +178,7 @@ def _describe_obstacles(verdict: TrialVerdict) -> Iterator[str]:
 
 
 def _list_gaps(switch: BackupSwitch) -> Iterator[str]:
-    if not switch.backup.configuration.is_complete:
+    if switch.is_cut_off:
         yield "the text lacks its last line, `end`, so it may be cut off"
 
 

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable
+from pathlib import Path
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.consequences.filters.text import encode_list_edit
@@ -16,6 +17,8 @@ def summarize_verdict(verdict: TrialVerdict) -> str:
     sentences = [_describe_hold(verdict)] if verdict.is_held else []
     if verdict.site.lost:
         sentences.append(describe_lost(verdict.site))
+    if verdict.cut_off:
+        sentences.append(_describe_cut_off(verdict.cut_off))
     if sentences:
         return " ".join((*sentences, "Nothing was changed."))
 
@@ -30,6 +33,11 @@ def summarize_verdict(verdict: TrialVerdict) -> str:
 def describe_lost(site: BackupSite) -> str:
     """Name the backups and sheets that were skipped as too large or damaged."""
     return f"The answer is incomplete, since {format_list([file.name for file in site.lost])} could not be read."
+
+
+def _describe_cut_off(files: Iterable[Path]) -> str:
+    names = format_list([file.name for file in files])
+    return f"The answer is incomplete, since the last line, `end`, is missing in {names}. Save the whole text again."
 
 
 def _describe_hold(verdict: TrialVerdict) -> str:
@@ -67,7 +75,6 @@ def _count_doubts(verdict: TrialVerdict) -> dict[str, int]:
 
     failed = [item for item in site.cabling.problems if item.reason is not ProblemKind.NOT_CONNECTED]
     return counts | {
-        "texts that may be cut off": sum(not item.backup.configuration.is_complete for item in site.switches.values()),
         "switches without a cable": len(list_uncabled(site.ports, site.cabling)),
         "doubtful lines about cables": len(failed),
         "changed ports that are taken to have no link": _count_changed_spares(verdict),

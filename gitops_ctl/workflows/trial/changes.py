@@ -40,6 +40,7 @@ from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.devices.yang.tables.branches import select_affected
 from gitops_ctl.documents.nac.sections import GLOBAL
 from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.workflows.trial.cut_off import is_always_harmless
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.twins.seed import find_secrets
 
@@ -57,6 +58,7 @@ class SwitchChange:
         facts: those after the change.
         source: what `origins` has the lines of: the ticket, or the second text.
         unjudged: the lines that differ between two texts and are not in the data, each with its file and line.
+        is_partly_seen: the backup is cut off, and the ticket may stop traffic through a setting that it lacks.
     """
 
     name: str
@@ -68,6 +70,7 @@ class SwitchChange:
     is_ticket: bool
     notes: Sequence[str] = ()
     unjudged: Sequence[str] = ()
+    is_partly_seen: bool = False
 
     @cached_property
     def _changed_sections(self) -> bytes:
@@ -211,7 +214,17 @@ def _apply_to_switch(
     ]
     origins = list(list_origins(result.steps))
     facts_after = unsendable.facts or facts
-    return SwitchChange(switch.backup.name, switch, after, facts_after, source, origins, is_ticket=True, notes=notes)
+    return SwitchChange(
+        switch.backup.name,
+        switch,
+        after,
+        facts_after,
+        source,
+        origins,
+        is_ticket=True,
+        notes=notes,
+        is_partly_seen=switch.is_cut_off and not is_always_harmless(result.steps),
+    )
 
 
 def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
@@ -257,10 +270,9 @@ def pair_switches(before: SwitchFolder, after: SwitchFolder) -> dict[str, Backup
         paired[former if is_renamed else name] = switch
 
     for name in paired.keys() & before.switches.keys():
-        backup = paired[name].backup
-        if before.switches[name].backup.configuration.is_complete and not backup.configuration.is_complete:
+        if paired[name].is_cut_off and not before.switches[name].is_cut_off:
             raise _build_text_error(
-                backup.file, f"the new text of {name} lacks its last line, `end`, so it may be cut off"
+                paired[name].backup.file, f"the new text of {name} lacks its last line, `end`, so it may be cut off"
             )
     return paired
 

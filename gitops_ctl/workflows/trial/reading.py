@@ -60,6 +60,14 @@ class BackupSwitch:
     def profile(self) -> Profile:
         return Profile(self.summary.release, self.summary.platform)
 
+    @property
+    def is_cut_off(self) -> bool:
+        """The text lacks its last line, `end`, so any part of it may be missing."""
+        return not self.backup.configuration.is_complete
+
+    def has_same_text(self, other: BackupSwitch) -> bool:
+        return _trim_text(self.backup) == _trim_text(other.backup)
+
     @cached_property
     def configuration(self) -> JsonObject:
         """Its Network as Code data, with the ports among its facts."""

@@ -7,12 +7,19 @@ from typing import Final
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.text_encoding import decode_text
 from gitops_ctl.devices.access.config_text.backups import read_saved_text
-from gitops_ctl.devices.access.config_text.saved import split_saved_lines
+from gitops_ctl.devices.access.config_text.saved import find_other_system, split_saved_lines
 
 _BACKUP_SUFFIXES: Final = frozenset((".cfg", ".conf", ".config", ".ios"))
 _HEAD_BYTES: Final = 1000
 _OTHER_FORMATS: Final = (b"%PDF", b"<", b"{", b"[")
-_IOS_VERSION: Final = re.compile(r"^version 1[25-9]\.[0-9]+$", re.MULTILINE)
+_IOS_START: Final = re.compile(
+    r"^(?:version (?:1[25-9]|2[0-9])\.[0-9]+$|Building configuration|Current configuration :|! Last configuration change"
+    r"|! Cisco IOS|!RANCID-CONTENT-TYPE: (?:cisco|ios))",
+    re.MULTILINE,
+)
+_FIRST_LINES: Final = ("Building configuration", "version", "hostname")
+_OTHER_START: Final = re.compile(r'^(?:!? ?[Vv]ersion [^:]| *hostname "| *interface | *end$)', re.MULTILINE)
+"""With one of these, a text that has a host name is no start of a typed file for IOS."""
 _REFUSAL: Final = re.compile(r"^(?:% |Command authorization failed)", re.MULTILINE)
 """How IOS answers a login that may not run `show running-config`."""
 
@@ -25,11 +32,19 @@ def is_lost_backup(file: Path) -> bool:
     except Refused:
         return is_named_like_one or _may_be_text(file)
 
-    if re.search(r"^ *hostname ", text, re.MULTILINE):  # it is whole, and of another system
+    if find_other_system(text):
         return False
-    if _IOS_VERSION.search(text):  # it ends before its host name
+    if re.search(r"^ *hostname ", text, re.MULTILINE):  # without `version`, only a port shows that it is of IOS
+        return is_named_like_one and _OTHER_START.search(text) is None
+    if _IOS_START.search(text):  # it ends before its host name
         return True
-    return is_named_like_one and (not text.strip() or "\0" in raw or _REFUSAL.search(text) is not None)
+    return is_named_like_one and (_ends_in_first_command(text) or "\0" in raw or _REFUSAL.search(text) is not None)
+
+
+def _ends_in_first_command(text: str) -> bool:
+    """Return True if a text has nothing but comments and the start of a usual first line."""
+    rest = "\n".join(line for line in text.split("\n") if line and not line.startswith("!"))
+    return any(line.startswith(rest) for line in _FIRST_LINES) or re.fullmatch(r"version [0-9.]+", rest) is not None
 
 
 def _may_be_text(file: Path) -> bool:

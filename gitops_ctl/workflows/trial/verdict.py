@@ -1,6 +1,6 @@
 """Asks the judge of outages about the switches of a folder, and about their change."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Final
@@ -43,6 +43,7 @@ class BackupSite:
         skipped: for each file without effect, why it has none.
         lost: those of them that are backups or sheets, and are too large or damaged.
         uncompared: the switches of which a second folder has no text.
+        cut_off_new: the texts of new switches in a second folder that lack their end.
         notes: what else the answer rests on.
     """
 
@@ -52,6 +53,7 @@ class BackupSite:
     skipped: Mapping[Path, str]
     lost: Sequence[Path] = ()
     uncompared: Sequence[str] = ()
+    cut_off_new: Sequence[Path] = ()
     notes: Sequence[str] = ()
 
     def build_cabling(self) -> NetworkCabling:
@@ -66,6 +68,7 @@ class TrialVerdict:
         held: the consequences for which the controller would wait for a consent.
         obstacles: by switch, its other reasons to wait for one, such as a lockout.
         is_harmful: the change may make something worse, so that the answer depends on the cables.
+        cut_off: the texts that lack their end, if the change can disturb traffic.
     """
 
     site: BackupSite
@@ -76,6 +79,11 @@ class TrialVerdict:
     held: Sequence[Consequence] = ()
     obstacles: Mapping[str, Sequence[WriteObstacle]] = field(default_factory=dict)
     is_harmful: bool = False
+    cut_off: Sequence[Path] = ()
+
+    @property
+    def is_incomplete(self) -> bool:
+        return bool(self.site.lost or self.cut_off)
 
     @property
     def is_held(self) -> bool:
@@ -127,15 +135,23 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     lockouts = [_find_lockout(change, obstacles.get(change.name, ()), found) for change in changes]
     # Each subnet of a VLAN may give the same consequence.
     consequences = sort_consequences(dict.fromkeys([*found, *filter(None, (*lockouts, *unjudged))]))
+    list_edits = find_list_edits(before, after)
+    has_unseen_part = any(change.unjudged or change.is_partly_seen for change in changes)
+    can_disturb = judgement.harmful or consequences or list_edits or has_unseen_part
     return TrialVerdict(
         site,
         changes,
         consequences,
-        find_list_edits(before, after),
+        list_edits,
         held=judgement.held,
         obstacles=obstacles,
         is_harmful=bool(judgement.harmful),
+        cut_off=[*_list_cut_off(site.switches.values()), *site.cut_off_new] if can_disturb else (),
     )
+
+
+def _list_cut_off(switches: Iterable[BackupSwitch]) -> list[Path]:
+    return [switch.backup.file for switch in switches if switch.is_cut_off]
 
 
 def _find_lockout(
@@ -173,7 +189,12 @@ def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:
     if missing := [name for name in first.switches if name not in paired]:
         note = f"{second.path} has no text of {format_list(missing)}, so nothing changes there"
         site = replace(site, uncompared=missing, notes=[*site.notes, note])
-    return judge_changes(site, changes)
+    added = (switch for name, switch in paired.items() if name not in first.switches)
+    verdict = judge_changes(replace(site, cut_off_new=_list_cut_off(added)), changes)
+
+    # If a backup is cut off, the second text may change anything in the missing part.
+    edited = (old for name, old in first.switches.items() if name in paired and not old.has_same_text(paired[name]))
+    return replace(verdict, cut_off=verdict.cut_off or _list_cut_off(edited))
 
 
 def _add_cables(site: BackupSite, later: TwinCabling) -> BackupSite:

@@ -121,10 +121,14 @@ def _list_banner_lines(lines: Sequence[str]) -> Iterator[int]:
             yield from range(start + 1, next(ends, start) + 1)
 
 
+def find_other_system(text: str) -> str:
+    """Return the name of the other system that a text is known to come from, or ""."""
+    return next((system for system, pattern in _OTHER_SYSTEMS.items() if _has_line(pattern, text)), "")
+
+
 def _require_ios(text: str) -> None:
-    for system, pattern in _OTHER_SYSTEMS.items():
-        if _has_line(pattern, text):
-            raise Refused(f"it is a configuration of {system}", code=ErrorCode.USAGE, hint=_HINT)
+    if system := find_other_system(text):
+        raise Refused(f"it is a configuration of {system}", code=ErrorCode.USAGE, hint=_HINT)
 
 
 def _is_like_ios(text: str) -> bool:

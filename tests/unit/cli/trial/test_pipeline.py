@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import shutil
 
 import pytest
 
@@ -92,6 +93,10 @@ def test_a_risk_passes_but_is_not_cleared(folder, run_try):
         pytest.param("closet.cfg", b"", True, id="empty"),
         pytest.param("closet.cfg", b"% Authorization failed.\n", True, id="refused"),
         pytest.param("closet", b"version 17.12\nservice timestamps\n", True, id="cut-off"),
+        pytest.param("closet", b"Building configuration...\n\nCurrent conf", True, id="cut-off-before-version"),
+        pytest.param("closet.cfg", b"! Image: Software: CAT9K_IOSXE\n!\nvers", True, id="cut-off-in-version"),
+        pytest.param("closet.cfg", b"hostname closet\nvlan 10\n", True, id="cut-off-without-version"),
+        pytest.param("hall.cfg", b'hostname "hall"\nvlan 10\n   untagged 1-24\n   exit\n', False, id="other-vendor"),
         pytest.param("floors.xlsx", b"PK\3\4 and no more", True, id="damaged-workbook"),
         pytest.param("floors.xls", b"\xd0\xcf", True, id="old-workbook"),
         pytest.param("diagram.pdf", b"%PDF" + TOO_LARGE, False, id="large-diagram"),
@@ -108,6 +113,58 @@ def test_only_a_backup_or_a_sheet_that_is_skipped_fails(folder, run_try, name, c
     code, out = run_try("-o", "json")
     (skipped,) = json.loads(out)["skipped"]
     assert (code, skipped["file"], skipped["isNeeded"]) == (int(is_needed), str(folder / name), is_needed)
+
+
+def cut_before(file, start):
+    file.write_text(file.read_text().partition(start)[0])
+
+
+@pytest.mark.parametrize(
+    ("name", "start", "ticket"),
+    [
+        pytest.param("acc", "interface ", FORGOT_ADD, id="victim-without-ports"),
+        pytest.param("acc", "c\nvtp", FORGOT_ADD, id="victim-in-its-name"),
+        pytest.param("dist", "vlan 10", ("dist", "no vlan 10"), id="removal"),
+        pytest.param("dist", " ip address 198.51", ("dist", "no interface Vlan10"), id="gateway-without-its-address"),
+        pytest.param("acc", " switchport trunk", ("acc", "default interface Te1/1/1"), id="reset-port"),
+        pytest.param("core", "ip route", NO_DEFAULT_ROUTE, id="removed-route"),
+        pytest.param("dist", "router ", ("dist", "vlan 30", "exit", "no router ospf 1"), id="removal-after-a-new-vlan"),
+        pytest.param("acc", "end", ("acc", "interface Te1/1/1", "switchport trunk native vlan 1"), id="default"),
+    ],
+)
+def test_a_backup_that_is_cut_off_passes_no_change_that_can_disturb_traffic(folder, run_try, name, start, ticket):
+    cut_before(folder / f"{name}.cfg", start)
+    code, out = run_try(*ticket, "-o", "json")
+    result = json.loads(out)
+    assert (result["incomplete"], result["cutOff"]) == (True, [str(folder / f"{name}.cfg")])
+    assert code == (2 if result["held"] else 1)
+
+    code, out = run_try(*ticket)
+    assert (code != 0, f"{name}.cfg" in out.splitlines()[-1]) == (True, True)
+
+
+@pytest.mark.parametrize("switches", ["acc", "dist", "global"])
+def test_a_backup_that_is_cut_off_passes_a_new_vlan_and_a_time_server(folder, run_try, switches):
+    cut_before(folder / "acc.cfg", "interface ")
+    code, out = run_try(switches, "vlan 30", "name printers", "ntp server 192.0.2.70", "end", "-o", "json")
+    assert (code, json.loads(out)["incomplete"], json.loads(out)["cutOff"]) == (0, False, [])
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "code"),
+    [
+        pytest.param("dist", "allowed vlan 10,99", "allowed vlan 30", 1, id="outage-on-another"),
+        pytest.param("dist", "vlan 10\n", "vlan 30\nvlan 10\n", 0, id="new-vlan-on-another"),
+        pytest.param("acc", "vlan 10\n", "vlan 30\nvlan 10\n", 1, id="both-texts-cut-off"),
+        pytest.param("acc", "name management\n", "name management\nend\n", 1, id="second-text-lacks-the-ports"),
+    ],
+)
+def test_a_second_folder_is_not_cleared_against_a_backup_that_is_cut_off(folder, run_try, name, old, new, code):
+    cut_before(folder / "acc.cfg", "interface ")
+    after = shutil.copytree(folder, folder.parent / "after")
+    file = after / f"{name}.cfg"
+    file.write_text(file.read_text().replace(old, new, 1))
+    assert run_try("--after", str(after))[0] == code
 
 
 def test_a_hold_counts_before_a_skipped_file(folder, run_try):
