@@ -121,6 +121,10 @@ def start_site(home, programs=None, *, has_queues=False):
         terminal.directory = home
         terminal.run("lab", "stop", "site")
 
+    # A purge deletes only the names that it knows, so this finds a new file of the site.
+    terminal.run("lab", "stop", "site", "--purge")
+    assert list(home.glob("**/gitops-ctl/lab/site/*")) == []
+
 
 @pytest.mark.ci
 @pytest.mark.needs("gitea")

@@ -2,7 +2,6 @@
 
 import secrets
 import shlex
-import shutil
 from pathlib import Path
 
 import click
@@ -31,6 +30,7 @@ from gitops_ctl.lab.cli.site_command import site
 from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.example import EXAMPLE_CABLES, EXAMPLE_PASSWORD, EXAMPLE_VERSION, build_example_switches
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.lab.own_files import delete_own_files
 from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.recorded import DEVICE_NAME, require_servable
 from gitops_ctl.server.lab_processes import LAB_KINDS, LabKind, stop_lab
@@ -253,7 +253,7 @@ def show(name: str, output: str) -> None:
 
 @lab.command()
 @click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
-@click.option("--purge", is_flag=True, help="Also delete the files of the named lab, with its checkout.")
+@click.option("--purge", is_flag=True, help="Also delete the files that the named lab made, with its checkout.")
 def stop(kind: LabKind | None, purge: bool) -> None:
     """Stop one lab, or by default all. Their switches and the controller forget their configuration.
 
@@ -263,6 +263,14 @@ def stop(kind: LabKind | None, purge: bool) -> None:
         raise click.UsageError("--purge needs the name of a lab, as in `gitops-ctl lab stop site --purge`")
     stopped = [name for name in LAB_KINDS if kind in (None, name) and run_async(stop_lab(LabDirectory(name)))]
     echo(f"stopped the {' and the '.join(stopped)}" if stopped else "no such lab was running", err=True)
-    if kind and purge and (path := LabDirectory(kind).path).exists():
-        shutil.rmtree(path)
-        echo(f"removed {path}", err=True)
+    if kind and purge and LabDirectory(kind).path.exists():
+        _purge(LabDirectory(kind))
+
+
+def _purge(directory: LabDirectory) -> None:
+    delete_own_files(directory)
+    if others := sorted(path.name for path in directory.path.iterdir()):
+        echo(f"removed the lab's files from {directory.path}, and left {format_list(others)}", err=True)
+    else:
+        directory.path.rmdir()
+        echo(f"removed {directory.path}", err=True)

@@ -54,9 +54,8 @@ class DemoCheckout:
     _people: dict[str, DemoSigner] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        # Remove the history and keys of an earlier run that was killed.
-        for name in ("checkout", "keys"):
-            shutil.rmtree(self.directory / name, ignore_errors=True)
+        # Remove the history of an earlier run that was killed. Its keys are replaced on their first use.
+        shutil.rmtree(self.checkout, ignore_errors=True)
 
     @property
     def checkout(self) -> Path:

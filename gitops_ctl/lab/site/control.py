@@ -1,20 +1,22 @@
 """Starts the practice site in the background, or finds the one that runs."""
 
 import os
-import shutil
 import signal
 from collections.abc import Callable
+from contextlib import suppress
 from itertools import count
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TerminalError
+from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
 from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.core.progress import ProgressDisplay
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.lab.git.server import find_git
+from gitops_ctl.lab.own_files import delete_own_files
 from gitops_ctl.lab.programs.kueue import find_kueue
 from gitops_ctl.lab.programs.nfd import find_nfd
 from gitops_ctl.lab.site.state import ReadySite, SiteDirectory
@@ -30,7 +32,7 @@ _POLL_S: Final = 0.1
 async def ensure_site(
     site: SiteDirectory, *, has_queues: bool, progress: ProgressDisplay, note: Callable[[str], None], clock: Clock
 ) -> ReadySite:
-    """Return the running site, or else start a new one. Of a site that has ended, only the checkout is kept.
+    """Return the running site, or else start a new one. The checkout of one that has ended is kept.
 
     Raises:
         BlockedError: LOCAL_BUSY, another command is starting it, or it runs without the queues.
@@ -64,12 +66,11 @@ def _clear_directory(site: SiteDirectory) -> Path | None:
         site.earlier.mkdir(exist_ok=True)
         kept = next(path for number in count(1) if not (path := site.earlier / str(number)).exists())
         site.checkout.rename(kept)
+        with suppress(Refused):  # the user may have deleted its repository
+            # Its worktrees would otherwise point to the checkout of the new site.
+            run_git("--git-dir=.git", "worktree", "repair", directory=kept)
 
-    for path in site.path.iterdir():
-        if path.is_symlink() or not path.is_dir():
-            path.unlink()
-        elif path != site.earlier:
-            shutil.rmtree(path)
+    delete_own_files(site, keep=[site.earlier])
     return kept
 
 

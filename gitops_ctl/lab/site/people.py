@@ -118,5 +118,5 @@ async def write_kubeconfig(site: SiteDirectory, cluster: DemoCluster, talos: Dem
     config = {"apiVersion": "v1", "kind": "Config", "current-context": "site", **entries}
     write_private(site.kubeconfig, yaml.safe_dump(config, sort_keys=False).encode())
 
-    site.kubectl.parent.mkdir()
+    site.kubectl.parent.mkdir(exist_ok=True)
     site.kubectl.symlink_to(cluster.state.kubectl)

@@ -72,6 +72,11 @@ def write_package(
     return Package(path, version, len(header) + filler, whole.hexdigest())
 
 
+def format_image_name(version: str) -> str:
+    """Return the file name of the Catalyst 9000 image with a full version."""
+    return f"cat9k_iosxe.{'.'.join(version.split('.')[:3])}.SPA.bin"
+
+
 def write_image(directory: Path, version: str, *, filler: int = 2**18, **fields: Unpack[HeaderOverrides]) -> Package:
     """Write a package with the file name and the text fields of a Catalyst 9000 image. No real device boots it.
 
@@ -79,7 +84,7 @@ def write_image(directory: Path, version: str, *, filler: int = 2**18, **fields:
     the boot loader prints them.
     """
     release = version.split(".")[:3]
-    name = f"cat9k_iosxe.{'.'.join(release)}.SPA.bin"
+    name = format_image_name(version)
     values = {
         "BEGIN": "",
         "FAMILY": "cat9k",

@@ -1,5 +1,7 @@
 """`gitops-ctl lab site` and `lab stop site`, with a site that runs, has ended or fails to start. No part is started."""
 
+import subprocess
+
 import pytest
 
 from gitops_ctl.cli.main import run
@@ -55,7 +57,7 @@ def test_a_start_is_refused_while_another_command_starts_the_site(site, run_cli)
     assert (result.code, "local-busy" in result.err) == (1, True)
 
 
-def test_a_new_site_keeps_the_checkout_of_each_earlier_one_and_nothing_else(site, run_cli):
+def test_a_new_site_keeps_the_checkout_of_each_earlier_one_and_none_of_its_other_files(site, run_cli):
     for name in ("first", "second"):
         run_cli("lab", "site")
         (site.checkout / name).touch()
@@ -66,6 +68,38 @@ def test_a_new_site_keeps_the_checkout_of_each_earlier_one_and_nothing_else(site
     assert str(site.earlier / "2") in result.err
     assert not site.kubeconfig.exists()
     assert not list(site.checkout.iterdir())
+
+
+USER_FILES = ("notes.txt", "second-clone/draft", "rollouts/mine.yaml", "keys/colleague", "bin/helm")
+
+
+@pytest.mark.parametrize("command", [("lab", "site"), ("lab", "stop", "site", "--purge")])
+def test_only_the_files_that_the_site_made_are_deleted(site, run_cli, command):
+    run_cli("lab", "site")
+    own = ("rollouts/to-17-18-03.yaml", "keys/network-author.pub", "bin/kubectl", "talos/talosconfig")
+    for name in (*USER_FILES, *own):
+        (site.path / name).parent.mkdir(exist_ok=True)
+        (site.path / name).touch()
+
+    assert run_cli(*command).code == 0
+    assert [name for name in (*USER_FILES, *own) if (site.path / name).exists()] == list(USER_FILES)
+
+
+def test_a_worktree_beside_the_checkout_still_has_its_commits_and_edits_in_the_next_site(site, run_cli):
+    def run_git(directory, *arguments):
+        identity = ("-c", "user.name=author", "-c", "user.email=author@example.net", "-c", "commit.gpgSign=false")
+        return subprocess.check_output(["git", *identity, *arguments], cwd=directory, text=True)
+
+    run_cli("lab", "site")
+    worktree = site.path / "review"
+    run_git(site.checkout, "init", "--quiet")
+    run_git(site.checkout, "commit", "--quiet", "--allow-empty", "-m", "First")
+    run_git(site.checkout, "worktree", "add", "--quiet", str(worktree))
+    (worktree / "draft").touch()
+
+    assert run_cli("lab", "site").code == 0
+    assert run_git(worktree, "log", "--format=%s") == "First\n"
+    assert run_git(worktree, "status", "--porcelain") == "?? draft\n"
 
 
 def test_the_files_of_a_failed_start_are_dropped(site, run_cli):
