@@ -147,6 +147,7 @@ def parse_operation(obj: JsonObject) -> ClusterOperation | None:
         observed=parse_observation(get_object(status, "observed")),
         maintenance=maintenance,
         machines=get_strings(get_object(obj, "spec"), "machines"),
+        has_status="phase" in status,
     )
 
 

@@ -276,6 +276,7 @@ class ClusterOperation:
         claims: the IDs of the requests that the worker has started to execute.
         maintenance: None for a migration.
         machines: the only machines that a rollout changes, which the one before left out. Empty for all.
+        has_status: False for a new operation, and for one whose status was lost.
     """
 
     key: NamespacedName
@@ -291,6 +292,7 @@ class ClusterOperation:
     observed: ClusterObservation | None = None
     maintenance: MaintenanceRequest | None = None
     machines: tuple[str, ...] = ()
+    has_status: bool = True
 
     @property
     def drain_timeout_s(self) -> float:

@@ -163,6 +163,8 @@ def plan(inputs: ClusterPlanInputs) -> ClusterDecision:
         decision = _plan_drift_report(inputs)
     elif not inputs.authorization.revision and not inputs.authorization.unavailable_reason:
         decision = ClusterDecision()  # this process has not polled the sources yet
+    elif lock.is_held_by(cluster.record, current) and not current.has_status:
+        decision = _decide(inputs, current, _pause_without_status(inputs, current))
     elif current.state.phase is Phase.PENDING:
         decision = _plan_start(inputs, current)
     elif lock.is_held_by(cluster.record, current):
@@ -296,11 +298,23 @@ def _plan_start(inputs: ClusterPlanInputs, operation: ClusterOperation) -> Clust
     blocked = find_queue_reason(record, controls, live=inputs.cluster.controls)
     blocked = blocked or find_cleanup_wait(inputs.cluster, inputs.machines)
     blocked = blocked or find_patch_wait(record, operation, inputs.authorization)
-    if blocked is not None:
-        return _decide(inputs, operation, replace(state, status=blocked))
+
+    # An operation gets a status before the lock, so one that has only the lock has lost its status.
+    if blocked is not None or not operation.has_status:
+        return _decide(inputs, operation, replace(state, status=blocked or state.status))
 
     record = replace(record, drift=None) if request is None else record_start(record, operation, inputs.authorization)
     return ClusterDecision(record=lock.acquire(record, operation, now=inputs.now))
+
+
+def _pause_without_status(inputs: ClusterPlanInputs, operation: ClusterOperation) -> OperationState:
+    """Return the state of an operation whose status was lost: paused at its first step, until `resume` is raised."""
+    # Without an accepted revision, only the live object shows the value of `resume` that may have been used.
+    resume = max(inputs.authorization.controls.resume, inputs.cluster.controls.resume)
+    first = _recover_step(inputs, operation)
+    state = replace(operation.state, step=first.step, progress=first.progress, controls=OperationControls(resume))
+    message = "the operation's status was lost, so it may have been paused, or in the middle of a machine"
+    return _pause(inputs, replace(operation, state=state), StatusMessage("StatusLost", message))
 
 
 def _plan_running(inputs: ClusterPlanInputs, operation: ClusterOperation) -> ClusterDecision:

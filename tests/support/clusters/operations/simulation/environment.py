@@ -379,11 +379,12 @@ class Executor(Process[TalosClusterSimulation]):
     def __init__(self, harness: TalosClusterSimulation) -> None:
         super().__init__(harness, name="executor")
         self.revisions = AcceptedRevisions()
+        self.proposals = FakeProposals(harness.git)
         self.controller = TalosClusterController(
             self.client,
             revisions=self.revisions,
             read=lambda _revision, _path: harness.git.documents(),
-            proposals=FakeProposals(harness.git),
+            proposals=self.proposals,
             options=TalosClusterOptions(workers=1, emit=lambda _obj, *event: harness.events.append(event)),
         )
 

@@ -76,6 +76,9 @@ def test_the_claims_of_the_worker_forbid_to_cancel_when_the_reconcilers_record_i
     harness.operation["status"] = {name: harness.status[name] for name in ("claims", "receipts", "observed")}
     harness.steer(cancel=True)
     harness.run()
+    assert harness.phase == "Paused"
+    harness.steer(cancel=True, resume=1)
+    harness.run()
     assert harness.phase == "Succeeded"
 
 

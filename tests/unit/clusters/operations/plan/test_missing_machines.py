@@ -113,6 +113,17 @@ def test_a_damaged_step_is_no_way_to_cancel_what_was_begun() -> None:
     assert harness.rows["cp-1"] == "Done"
 
 
+def test_an_operation_whose_status_is_lost_pauses_until_it_is_resumed() -> None:
+    harness = switching("cp-2")
+    harness.steer(resume=1)
+    harness.operation["status"] = {}
+    harness.run()
+    assert (harness.phase, removals(harness)) == ("Paused", [])
+    harness.steer(resume=2)
+    harness.run()
+    assert harness.phase == "Succeeded"
+
+
 @pytest.mark.ci
 def test_a_paused_operation_whose_step_is_lost_stays_paused_until_it_is_resumed() -> None:
     harness = switching("cp-2")

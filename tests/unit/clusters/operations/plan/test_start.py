@@ -41,9 +41,10 @@ def test_the_consent_is_recorded_before_the_lock_and_before_the_first_step() -> 
             if harness.operations
             else ()
         )
-    assert order[:4] == [
+    assert order[:5] == [
         (True, False, False, False),
         (True, True, False, False),
+        (True, True, False, False),  # the operation's first status
         (True, True, True, False),
         (True, True, True, True),
     ]
