@@ -16,7 +16,7 @@ import msgspec
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_str
 from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -70,14 +70,24 @@ class WriteHold(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class SyncHolds:
-    """What blocks the writes under one Sync: its pauses, and its name in `suspended` if it is suspended."""
+    """What blocks the writes under one Sync.
+
+    Attributes:
+        suspended: its name, if it is suspended.
+        deleted: its name, if it is gone or about to release its objects. The end of a pause then starts no write.
+    """
 
     suspended: NamespacedName | None = None
     pauses: tuple[Pause, ...] = ()
+    deleted: NamespacedName | None = None
 
     @classmethod
     def from_sync(cls, sync: JsonObject) -> Self:
-        return cls(NamespacedName.from_object(sync) if get_bool(sync, "spec", "suspend") else None, parse_pauses(sync))
+        suspended = NamespacedName.from_object(sync) if get_bool(sync, "spec", "suspend") else None
+
+        # A Sync that deletes its objects may still need writes, such as those that empty a network controller.
+        is_releasing = is_terminating(sync) and get_str(sync, "spec", "deletionPolicy") != "Delete"
+        return cls(suspended, parse_pauses(sync), NamespacedName.from_object(sync) if is_releasing else None)
 
     def find(self, target: NamespacedName, now: datetime, former_name: str = "") -> WriteHold | None:
         """Return the suspension or pause that blocks writes to a device, controller or cluster now, or None.
@@ -93,6 +103,9 @@ class SyncHolds:
             if pause.is_active(now) and pause.covers(named):
                 command = f"gitops-ctl resume {f'{named.name} ' if pause.names else ''}-n {target.namespace}"
                 return WriteHold(WRITES_PAUSED, f"writes are {pause.describe()}; to go on, run `{command}`")
+        if self.deleted is not None:
+            message = f"the Sync {self.deleted.name} was deleted; nothing is written until a Sync manages this again"
+            return WriteHold(ErrorCode.SUSPENDED.reason, message)
         return None
 
 

@@ -8,11 +8,15 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP
+from gitops_ctl.api.write_holds import describe_targets, parse_pauses
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_causes, format_list
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object
+from gitops_ctl.kube.resources import SYNC
+from gitops_ctl.sync.apply.managed_fields import get_document_fields
 from gitops_ctl.sync.context import get_service_account_user, get_window_state
 from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.sync.desired.order import CONTAINER_KINDS
@@ -39,6 +43,9 @@ SUSPENDED = (
     "objects, or set deletionPolicy to Orphan to keep them"
 )
 
+_WRITING_GROUPS = frozenset({CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP})
+"""Those of devices, network controllers and Talos clusters, and of what writes to them."""
+
 
 async def finalize(
     deps: SyncDependencies, sync: Sync, sync_state: SyncState, *, obj: JsonObject
@@ -59,7 +66,12 @@ async def finalize(
     if not sync_state.entries:
         return None, None
 
-    # Deleting the objects may have to wait. Releasing them never does.
+    # A pause is stored on the Sync alone. A Sync that is created again would write what was held.
+    hold = await _describe_own_hold(deps, sync_state.key, sync_state.entries)
+    if hold and not await _is_namespace_terminating(sync_state):
+        return SyncOutcome(progress=f"the Sync is deleted once {hold}"), FINALIZE_POLL_S
+
+    # Deleting the objects may have to wait for more than releasing them.
     if sync.spec.deletion_policy == "Delete":
         if sync.spec.suspend:
             return await _finalize_suspended(deps, sync_state, obj=obj)
@@ -72,6 +84,21 @@ async def finalize(
             return SyncOutcome(problem=(ErrorCode.WINDOW_CLOSED, text), window=closed), FINALIZE_POLL_S
 
     return await _release_or_delete(deps, sync, sync_state, obj=obj)
+
+
+async def _describe_own_hold(deps: SyncDependencies, key: NamespacedName, entries: Iterable[ObjectId]) -> str:
+    """Say how to end the pause or suspension of writes that only this Sync knows of; "" if there is none."""
+    if not any(item.group in _WRITING_GROUPS for item in entries):
+        return ""
+
+    # The cache may lack a pause that was just set, and does not show who has set `suspend`.
+    obj = await deps.client.find(SYNC.path(*key)) or EMPTY
+    is_declared = "f:suspend" in get_object(get_document_fields(obj)[0], "f:spec")
+    if get_bool(obj, "spec", "suspend") and not is_declared:
+        return f"`gitops-ctl resume gsync/{key.name} -n {key.namespace}` has ended its suspension"
+    if pause := next((pause for pause in parse_pauses(obj) if pause.is_active(deps.clock.wall())), None):
+        return f"`gitops-ctl resume` has ended the pause of {describe_targets(pause)}"
+    return ""
 
 
 async def _release_or_delete(

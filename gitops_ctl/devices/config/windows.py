@@ -29,6 +29,7 @@ class _SyncSettings(NamedTuple):
     window: WriteWindow
     holds: SyncHolds
     devices_at_once: int | str
+    exists: bool
 
 
 class WindowReader:
@@ -71,11 +72,11 @@ class WindowReader:
         devices = inventory.list_devices() if syncs else {}
         windows = {}
         for config, sync in syncs:
+            # Nobody knows the windows of a Sync that is gone, and its declarations stay cached for minutes.
+            holds = known[sync].holds if known[sync].exists else SyncHolds(deleted=sync)
             device_holds = known[device_syncs.get(config.device, sync)].holds
             former = _get_former_name(config.device, devices)
-            if hold := known[sync].holds.find(config.device, now, former) or device_holds.find(
-                config.device, now, former
-            ):
+            if hold := holds.find(config.device, now, former) or device_holds.find(config.device, now, former):
                 windows[config.key] = WriteWindow(hold.message, hold_reason=hold.reason)
             else:
                 windows[config.key] = known[sync].window
@@ -98,7 +99,7 @@ class WindowReader:
         windows = [get_json(window) for window in view_as(Sync, obj).spec.windows]
         closed = evaluate_windows(windows, now=now).closed
         window = WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON))
-        return _SyncSettings(now_s, window, SyncHolds.from_sync(obj), read_devices_at_once(obj))
+        return _SyncSettings(now_s, window, SyncHolds.from_sync(obj), read_devices_at_once(obj), exists=bool(obj))
 
 
 def _list_writable(

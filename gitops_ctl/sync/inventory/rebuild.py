@@ -7,6 +7,7 @@ live object has our owner annotation.
 """
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.ids import ObjectId
@@ -14,6 +15,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.sync.inventory.store import InventoryRecord, InventoryStore
 from gitops_ctl.sync.model import DesiredManifest, InventoryEntry, SyncReason
+from gitops_ctl.sync.prune.plan import UNKNOWN_BASE
 from gitops_ctl.sync.state import SyncState
 
 
@@ -93,7 +95,12 @@ async def _collect_possible_entries(
     kinds = {desired.gvk for desired in declared.values()} | {entry.gvk for entry in inventory.entries.values()}
     await cluster.watch_kinds(sync_state.key, kinds)
     owner = deps.index.get_owner(sync)
-    return merge_recovered(inventory.entries, declared=declared.values(), owned=cluster.list_owned(owner))
+    entries = merge_recovered(inventory.entries, declared=declared.values(), owned=cluster.list_owned(owner))
+
+    # The objects of a kind that has left Git are not found again, so the rest of a large prune could pass as small.
+    if sync.status.blocked_prune_digest:
+        return {item: replace(entry, prune_base=UNKNOWN_BASE) for item, entry in entries.items()}
+    return entries
 
 
 async def _write(

@@ -34,6 +34,9 @@ from gitops_ctl.sync.model import (
 SMALL_SET: Final = 5
 """A set of up to this many objects is exempt from the percentage limit."""
 
+UNKNOWN_BASE: Final = 2**31 - 1
+"""The `prune_base` of an entry that was rebuilt while a prune waited for its consent. That set may have been larger."""
+
 IN_DOUBT: Final = "a document that cannot be read or applied may declare it"
 
 PROTECTED_NAMESPACES: Final = frozenset({"default", "kube-system", "kube-public", "kube-node-lease"})
@@ -379,6 +382,8 @@ def check_size_guard(
         reason = "the Sync is being deleted, so no document is left" if ends_sync else "no document is left"
     elif len(to_delete) > SMALL_SET and len(to_delete) * 100 > spec.max_percent * total:
         reason = f"{len(to_delete)} of {total} objects is more than spec.prune.maxPercent ({spec.max_percent})"
+    elif any(item.entry.prune_base == UNKNOWN_BASE for item in to_delete):
+        reason = "the Inventory was lost while a prune waited for its consent"
 
     if not reason:
         return GuardDecision(digest)

@@ -16,16 +16,29 @@ OLD = NamespacedName("net", "access-1")
 NEW = NamespacedName("net", "floor-1")
 
 
-@pytest.mark.parametrize(("others", "reason"), [({}, "WritesPaused"), ({OLD: DeviceState()}, "")])
-async def test_a_pause_of_the_former_name_holds_until_another_device_has_that_name(others, reason):
-    sync = a_paused_sync(Pause(by="oncall", namespace="net", names=frozenset({OLD.name})))
+async def read_hold_reason(sync, devices):
     client = SimpleNamespace(clock=SystemClock(), find=AsyncMock(return_value=sync))
     marked = SimpleNamespace(owner=SimpleNamespace(namespace="net", sync="site"))
-    devices = {NEW: DeviceState(former_name=OLD.name), **others}
     inventory = SimpleNamespace(list_devices=lambda: devices, get_ownership=lambda _device: marked)
     state = ConfigState(key=NEW, generation=1, created="", device=NEW, drift_policy="revert", keys=frozenset())
     config = SimpleNamespace(state=state, marked=marked)
 
     windows, _ = await WindowReader(client).read([config], inventory=inventory, outdated={NEW})
+    return windows[NEW].hold_reason
 
-    assert windows[NEW].hold_reason == reason
+
+@pytest.mark.parametrize(("others", "reason"), [({}, "WritesPaused"), ({OLD: DeviceState()}, "")])
+async def test_a_pause_of_the_former_name_holds_until_another_device_has_that_name(others, reason):
+    sync = a_paused_sync(Pause(by="oncall", namespace="net", names=frozenset({OLD.name})))
+    assert await read_hold_reason(sync, {NEW: DeviceState(former_name=OLD.name), **others}) == reason
+
+
+async def test_a_sync_that_is_gone_opens_no_window():
+    assert await read_hold_reason(None, {NEW: DeviceState()}) == "Suspended"
+
+
+@pytest.mark.parametrize(("policy", "reason"), [("Orphan", "Suspended"), ("Delete", "")])
+async def test_a_sync_that_is_about_to_release_its_objects_starts_no_write(policy, reason):
+    sync = a_paused_sync(deletionPolicy=policy)
+    sync["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
+    assert await read_hold_reason(sync, {NEW: DeviceState()}) == reason
