@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from functools import lru_cache
+from typing import Any
 
 
 def format_pointer(steps: Iterable[str | int]) -> str:
@@ -15,3 +16,13 @@ def parse_pointer(pointer: str) -> tuple[str, ...]:
     if not pointer:
         return ()
     return tuple(step.replace("~1", "/").replace("~0", "~") for step in pointer[1:].split("/"))
+
+
+def read_value(data: Any, pointer: str) -> str:
+    """Return the value at a pointer as text; empty if there is none."""
+    try:
+        for step in parse_pointer(pointer):
+            data = data[int(step) if isinstance(data, list | tuple) else step]
+    except LookupError, TypeError, ValueError:
+        return ""
+    return str(data)

@@ -29,7 +29,6 @@ from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
 from gitops_ctl.workflows.changes.deleted_values import list_missing_answers
 from gitops_ctl.workflows.changes.groups import list_broken_groups
 from gitops_ctl.workflows.changes.network_report import NetworkReport
-from gitops_ctl.workflows.changes.new_secrets import list_new_secrets
 from gitops_ctl.workflows.changes.preview import build_preview, list_unsafe_edits, list_wanted
 from gitops_ctl.workflows.changes.shared_data import list_unauthorized_data
 from gitops_ctl.workflows.projects.override_warnings import report_overrides
@@ -70,7 +69,6 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         notes=[line for line in (*preview.caveats, *unknown, *preview.schedule) if line],
         problems=[
             *problems,
-            *list_new_secrets(change.store, changed),
             *list_unsafe_edits(changed),
             *list_missing_answers(change.store, changed, change.history.tip),
             *list_broken_groups(change.store, changed),

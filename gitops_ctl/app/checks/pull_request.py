@@ -18,7 +18,8 @@ from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, register_device_comparison
 from gitops_ctl.git.source.checks.job_plans import register_live_inputs
-from gitops_ctl.git.source.checks.merge_rules import register_merge_rule
+from gitops_ctl.git.source.checks.merge_rules import MergeFindings, register_merge_rule
+from gitops_ctl.git.source.checks.model import PullCheckRequest
 from gitops_ctl.git.source.checks.sandbox import serve
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 
@@ -36,13 +37,20 @@ def prepare(settings: str) -> None:
 
 
 def register_device_checks() -> None:
-    """Register the rule for raw Network as Code data, and the comparison of device configurations.
+    """Register the rule for raw Network as Code data, the gate for secrets, and the comparison of device configurations.
 
-    The resolver and the mapping tables are imported on first use, because many pull requests need neither.
+    The resolver and the mapping tables are imported on first use.
     """
     checks = _DeviceChecks()
     register_tree_rule("nac", checks.check_raw_data)
+    register_merge_rule("values", _check_new_values)
     register_device_comparison("iosxe", checks.compare)
+
+
+def _check_new_values(change: PullChange, request: PullCheckRequest) -> MergeFindings:
+    from gitops_ctl.app.checks.new_values import check_new_values  # noqa: PLC0415
+
+    return check_new_values(change, request)
 
 
 def _has_configs(documents: DocumentSet) -> bool:

@@ -6,7 +6,6 @@ import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import chdir, contextmanager, redirect_stdout
 from dataclasses import dataclass, replace
-from itertools import chain
 from pathlib import Path
 
 import click
@@ -36,7 +35,6 @@ from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit, get_followed_branch
 from gitops_ctl.workflows.changes.draft import CommitDraft
-from gitops_ctl.workflows.changes.new_secrets import list_new_secrets
 from gitops_ctl.workflows.changes.new_warnings import split_warnings
 from gitops_ctl.workflows.changes.preview import list_unsafe_edits
 from gitops_ctl.workflows.changes.shared_data import require_authorized_data
@@ -139,9 +137,9 @@ def warn_of_overrides(checkout: Checkout, draft: CommitDraft, updates: Sequence[
         report_problems(report_overrides(overrides, edited), checkout.path)
 
 
-def require_safe_edits(checkout: Checkout, changed: ChangedSpecs) -> None:
-    """Refuse a new secret in free text, and an edit that a driver knows to do harm, as to a port channel's member."""
-    if error := next(chain(list_new_secrets(checkout.store, changed), list_unsafe_edits(changed)), None):
+def require_safe_edits(changed: ChangedSpecs) -> None:
+    """Refuse an edit that a driver knows to do harm, as to a port channel's member."""
+    if error := next(list_unsafe_edits(changed), None):
         raise Refused(f"nothing was committed: {error.message}", code=error.code, hint=error.hint)
 
 

@@ -78,7 +78,7 @@ from gitops_ctl.workflows.changes.forecast import (
     list_enforced,
     list_secret_keys,
 )
-from gitops_ctl.workflows.changes.new_values import require_safe_values
+from gitops_ctl.workflows.changes.new_values import list_new_values, require_no_new_value
 from gitops_ctl.workflows.changes.preview import ChangePreview, build_preview, list_wanted
 from gitops_ctl.workflows.changes.reverts import describe_revert, list_kept_enforced
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
@@ -377,12 +377,14 @@ def _check_and_preview(
         print_left_out(draft)
         return None
 
-    require_safe_values(checkout.store, changed, updates)
+    require_no_new_value(
+        list_new_values(checkout.store, [draft.parent], draft.tree, updates=updates, cache=checkout.documents)
+    )
 
     # A consent brings no warning, and the check would list those of all the data.
     with hold_back_output() if is_quiet or _changes_only_metadata(changed) else nullcontext():
         check_draft(draft, updates, changed.files)
-    require_safe_edits(checkout, changed)
+    require_safe_edits(changed)
     return _build_previewed(checkout, draft, changed, updates, target)
 
 

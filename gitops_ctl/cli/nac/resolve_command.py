@@ -193,8 +193,9 @@ def _resolve_all_staged(request: _ResolveRequest) -> None:
     if any(getattr(request, name) for name in options):
         raise click.UsageError("without --write, --staged updates all resolved files, and takes no PATH or setting")
     with open_staged(Path()) as staged:
-        plans = plan_all(staged)
-        write_plans(staged, plans, stages=not request.exit_code)
+        updates = plan_all(staged)
+        plans = [update.plan for update in updates]
+        write_plans(staged, plans, stages=not request.exit_code, updates=updates)
     _report(plans, request, partial(show_path, staged.checkout.path), set())
 
 

@@ -10,6 +10,8 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.nac.export import ExportPlan
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.changes.draft import STAND_IN_IDENTITY, plan_resolved_files
+from gitops_ctl.workflows.changes.new_values import list_new_values, require_no_new_value
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 from gitops_ctl.workflows.projects.staged import StagedFiles
 from gitops_ctl.workflows.projects.trees import find_resolved_files
 
@@ -21,7 +23,7 @@ def open_staged(directory: Path) -> Iterator[StagedFiles]:
         yield StagedFiles(checkout)
 
 
-def plan_all(staged: StagedFiles) -> list[ExportPlan]:
+def plan_all(staged: StagedFiles) -> list[DirectoryUpdate]:
     """Plan the update of every directory of resolved files in the index. An error in the data ends the command."""
     resolved = find_resolved_files(staged.tree)
     updates = plan_resolved_files(staged.checkout, staged.tree, resolved, enforced=None)
@@ -30,14 +32,25 @@ def plan_all(staged: StagedFiles) -> list[ExportPlan]:
 
         updates += plan_controller_updates(staged.tree.files, resolved.controllers, enforced=None)
     report_data_problems(staged.checkout, updates, device="")
-    return [update.plan for update in updates]
+    return updates
 
 
-def write_plans(staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: bool) -> None:
+def write_plans(
+    staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: bool, updates: Sequence[DirectoryUpdate] = ()
+) -> None:
     """Write the planned files, and name those that stay as they are in the working tree.
 
-    Raises Refused if the commit starts to enforce a device that would keep deleted values, which needs an answer.
+    `updates` are those that made the plans, if they cover the whole repository.
+
+    Raises:
+        Refused: the commit has a new secret or a cut value, and nothing is written. Or it starts to enforce a device
+            that would keep deleted values, which needs an answer.
     """
+    checkout = staged.checkout
+    tree = staged.build_tree(plans)
+    parents = staged.list_parents()
+    require_no_new_value(list_new_values(checkout.store, parents, tree, updates=updates, cache=checkout.documents))
+
     if kept := staged.write(plans, stages=stages):
         echo(f"note: {format_list(kept)} has edits that are not staged, so its working copy is left as it is", err=True)
 
@@ -46,6 +59,6 @@ def write_plans(staged: StagedFiles, plans: Sequence[ExportPlan], *, stages: boo
         from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs  # noqa: PLC0415
         from gitops_ctl.workflows.changes.deleted_values import find_unanswered, list_newly_enforced  # noqa: PLC0415
 
-        store = staged.checkout.store
-        specs = list_newly_enforced(load_changed_specs(store, staged.checkout.commit("HEAD"), commit))
+        store = checkout.store
+        specs = list_newly_enforced(load_changed_specs(store, checkout.commit("HEAD"), commit))
         choose_removal([*find_unanswered(store, commit, specs).values()], None, may_ask=False)

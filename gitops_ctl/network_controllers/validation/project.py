@@ -63,7 +63,7 @@ def load_controller_project(
         *_check_version(document, model),
         *_check_arguments(document, adapter),
         *_check_sections(document, model, adapter, left_out),
-        *_find_literal_secrets(document),
+        *find_literal_secrets(document),
     ]
     return ControllerProject(replace(document, problems=sort_diagnostics(problems)), model)
 
@@ -129,7 +129,8 @@ def _check_sections(
         yield _report(document, pointer, message, UNSUPPORTED_HINT, "warning")
 
 
-def _find_literal_secrets(document: ResolvedDocument) -> Iterator[Diagnostic]:
+def find_literal_secrets(document: ResolvedDocument) -> Iterator[Diagnostic]:
+    """Yield a warning for each secret that is written out. It does not quote the value."""
     references = {secret.pointer for secret in document.secrets}
     for pointer, _ in list_origins(document.tree):
         key = pointer.rpartition("/")[2]

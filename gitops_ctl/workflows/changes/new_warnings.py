@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import starmap
-from typing import Any
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.tree import find_entry
@@ -12,7 +11,7 @@ from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.validation.project import ProjectFinding, select_new_findings
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import ResolvedDevice
-from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.documents.pointer import read_value
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.documents.tree_documents import load_documents
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -46,20 +45,10 @@ def split_warnings(checkout: Checkout, update: DirectoryUpdate) -> tuple[list[Di
     # The preview names each VLAN that the change deletes while ports use it.
     def is_told(name: str, own: ObjectDiagnostic) -> bool:
         is_reference = own.code is ErrorCode.REFERENCE and name in earlier
-        return is_reference and _read_value(earlier[name].configuration, own.pointer) in stopped[name]
+        return is_reference and read_value(earlier[name].configuration, own.pointer) in stopped[name]
 
     untold = [item for item in new if not all(starmap(is_told, item.by_device.items()))]
     return list(sort_diagnostics([*others, *(item.describe() for item in _fold(untold))])), len(findings) - len(new)
-
-
-def _read_value(data: Any, pointer: str) -> str:
-    """Return the value at a pointer as text; empty if there is none."""
-    try:
-        for step in parse_pointer(pointer):
-            data = data[int(step) if isinstance(data, list | tuple) else step]
-    except LookupError, TypeError, ValueError:
-        return ""
-    return str(data)
 
 
 def _fold(findings: Iterable[ProjectFinding]) -> list[ProjectFinding]:
@@ -73,6 +62,9 @@ def _fold(findings: Iterable[ProjectFinding]) -> list[ProjectFinding]:
 
 def _list_earlier(checkout: Checkout, update: DirectoryUpdate) -> Iterator[tuple[ResolvedDevice, ResolvedDevice]]:
     """Yield each device with a finding as it is, and with the configuration that its resolved file has in HEAD."""
+    if checkout.repository.head_is_unborn:
+        return
+
     store = checkout.store
     tree = store.links(checkout.commit("HEAD")).tree
     named = {name for finding in update.findings for name in finding.by_device} & update.plan.documents.keys()

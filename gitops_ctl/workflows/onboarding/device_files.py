@@ -33,7 +33,7 @@ from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.layout.files import GroupMisfit, ImportedDevice, plan_data_files
 from gitops_ctl.documents.nac.model import NacError
 from gitops_ctl.trust.committing import write_files
-from gitops_ctl.workflows.changes.new_secrets import list_secrets_in_files
+from gitops_ctl.workflows.changes.harmful_values import list_secrets_in_files
 from gitops_ctl.workflows.onboarding.layout import RepositoryLayout
 from gitops_ctl.workflows.onboarding.repository import DraftRepository
 from gitops_ctl.workflows.projects.on_disk import write_resolved_files

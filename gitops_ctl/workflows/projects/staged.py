@@ -5,6 +5,7 @@ reach a device without being in any data file of Git.
 """
 
 import os
+import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
@@ -26,8 +27,29 @@ class StagedFiles:
         self.checkout = checkout
         self._index = checkout.path / os.environ.get("GIT_INDEX_FILE", Path(checkout.repository.path, "index"))
         hint = "settle the conflicts first; `gitops-ctl nac resolve PATH --write DIR` repairs those in resolved files"
-        tree = run_git("write-tree", directory=checkout.path, hint=hint)
+        self._tree_id = tree = run_git("write-tree", directory=checkout.path, hint=hint)
         self.tree = open_tree(checkout.store, tree, submodule_files=_list_submodule_files(checkout, tree))
+
+    def list_parents(self) -> list[str]:
+        """Return the parents of the next commit. Git does not tell a hook of `--amend`, so that counts as a child."""
+        repository = self.checkout.repository
+        if repository.head_is_unborn:
+            return []
+        merged = Path(repository.path, "MERGE_HEAD")
+        others = merged.read_text().split() if merged.exists() else []
+        return [self.checkout.commit(name) for name in ("HEAD", *others)]
+
+    def build_tree(self, plans: Sequence[ExportPlan]) -> str:
+        """Return the tree of the next commit with the planned files. The index stays as it is."""
+        contents = _list_contents(plans)
+        if not contents:
+            return self._tree_id
+
+        with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
+            index = Path(directory, "index")
+            run_git_on_index("read-tree", self._tree_id, directory=self.checkout.path, index=index)
+            self._stage(contents, index)
+            return run_git_on_index("write-tree", directory=self.checkout.path, index=index).decode().strip()
 
     def write(self, plans: Sequence[ExportPlan], *, stages: bool) -> list[str]:
         """Write planned files into the working tree and, if it `stages`, the index.

@@ -159,13 +159,17 @@ class _PullCheck:
         # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
         plans = [] if request.is_fork else list(plan_merge(change, names))
         ruled = apply_merge_rules(change, request)
+        # A rule makes an error of what is otherwise a warning, such as a secret that is new.
+        raised = {(item.code, item.file, item.line) for item in ruled.problems}
+        diagnostics = [item for item in diagnostics if item.is_error or (item.code, item.file, item.line) not in raised]
         diagnostics += [*list_refusals(plans), *ruled.problems]
         report = replace(
             report,
             wanted_objects=(*list_wanted(change, names), *ruled.wanted),
             only_stops=only_stops(base, head, names, [file.path for file in changed]),
         )
-        if report.trusted:
+        # A preview might repeat the secret.
+        if report.trusted and all(item.code is not ErrorCode.PLAIN_SECRET for item in ruled.problems):
             compared = compare_devices(change)
             diagnostics += compared.problems
             report = _add_previews(report, change, compared, plans, touched=touched)

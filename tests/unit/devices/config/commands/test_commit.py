@@ -16,7 +16,6 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
@@ -25,7 +24,7 @@ from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.changes import cluster_view
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
-from gitops_ctl.workflows.changes.new_secrets import list_new_secrets
+from gitops_ctl.workflows.changes.new_values import list_new_values
 from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
@@ -110,8 +109,8 @@ def test_a_secret_in_free_text_is_refused_unless_git_has_it_already(repo):
     repo.checkout.resolve()
     repo.checkout.commit()
     with open_checkout(repo.checkout.root) as checkout:  # the check of a pull request finds it in such a commit
-        changed = load_changed_specs(checkout.store, checkout.commit("HEAD~"), checkout.commit("HEAD"))
-        assert [problem.code for problem in list_new_secrets(checkout.store, changed)] == [ErrorCode.PLAIN_SECRET]
+        found = list_new_values(checkout.store, [checkout.commit("HEAD~")], repo.git("rev-parse", "HEAD^{tree}"))
+        assert [problem.code for problem in found] == [ErrorCode.PLAIN_SECRET]
     assert ("plain-secret", "warning", "nac/data/new.yaml", 1) in repo.checkout.check()
     repo.checkout.write({"nac/data/more.yaml": f"iosxe: {{devices: [{{name: sw4, configuration: {alias}}}]}}"})
     shown = repo.checkout.run("plan")

@@ -17,6 +17,7 @@ from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 
 TAUGHT = re.search(r"printf '#!/bin/sh\\n(.*)\\n' >", (ROOT / "docs/tutorial-kubectl.md").read_text())[1]
 DRAFT = {"nac/data/draft.yaml": "iosxe: {devices: [{name: sw2, configuration: {system: {hostname: tonight}}}]}"}
+PASSWORD = {"nac/data/new.yaml": "iosxe: {devices: [{name: sw3, configuration: {system: {enable_password: tulip}}}]}"}
 
 
 def git(*arguments, check=True):
@@ -149,6 +150,50 @@ def test_plain_git_gives_no_answer_about_deleted_values(resolved, is_deleted):
     resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
     done = git("commit", "-am", "Enforce", check=False)
     assert (done.returncode, "vlan.vlans[id=20]" in done.stderr) == (int(is_deleted), is_deleted)
+
+
+@pytest.mark.parametrize(
+    ("setting", "code", "options"),
+    [
+        ("enable_password: tulip", ErrorCode.PLAIN_SECRET, ()),
+        pytest.param("hostname: tulip #3", ErrorCode.VALUE_CUT, ("--amend",), marks=pytest.mark.ci),
+    ],
+)
+def test_the_hook_stops_a_new_secret_or_cut_value_and_writes_nothing(resolved, setting, code, options):
+    install_hook(TAUGHT)
+    resolved.edit(DEVICES, "- name: sw2", f"- name: sw2\n      configuration:\n        system:\n          {setting}")
+    refused = git("commit", "-am", "Set", *options, check=False)
+
+    assert (refused.returncode, f"error {code.label}" in refused.stderr, "tulip" in refused.stderr) == (1, True, False)
+    assert git("status", "-s").stdout.splitlines() == [f" M {DEVICES}"]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("arguments", [(), ("nac", "--write", "site")])
+def test_a_first_commit_is_judged_too_and_passes_once_the_data_is_corrected(checkout, arguments):
+    checkout.write(PASSWORD)
+    checkout.resolve()
+    git("add", ".")
+    assert f"error {ErrorCode.PLAIN_SECRET.label}" in checkout.run("nac", "resolve", "--staged", *arguments).err
+
+    checkout.edit("nac/data/new.yaml", "tulip", "!env ENABLE")
+    git("add", ".")
+    assert checkout.run("nac", "resolve", "--staged", *arguments).code == 0
+
+
+@pytest.mark.ci
+def test_a_merge_may_bring_the_secret_of_its_other_parent(resolved):
+    git("switch", "-c", "old")
+    resolved.write(PASSWORD)
+    resolved.resolve()
+    resolved.commit()
+    git("switch", "-")
+    git("merge", "--no-ff", "--no-commit", "old")
+    assert resolved.run("nac", "resolve", "--staged").code == 0
+
+    resolved.edit("nac/data/new.yaml", "tulip", "rose")
+    git("add", ".")
+    assert f"error {ErrorCode.PLAIN_SECRET.label}" in resolved.run("nac", "resolve", "--staged").err
 
 
 @pytest.mark.ci
