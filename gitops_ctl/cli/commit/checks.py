@@ -13,7 +13,7 @@ import click
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.edited_lines import read_edited_lines
@@ -41,6 +41,7 @@ from gitops_ctl.workflows.changes.shared_data import require_authorized_data
 from gitops_ctl.workflows.checkout.sources import reads_checkout
 from gitops_ctl.workflows.projects.override_warnings import report_overrides
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.trees import ResolvedFiles
 
 
 def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonObject]) -> None:
@@ -64,6 +65,13 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
                 code=ErrorCode.HISTORY_REWRITTEN,
                 hint=f"run `git reset --soft {accepted[:12]}`, which keeps your files as they are, and commit again",
             )
+
+
+def report_copies(resolved: ResolvedFiles) -> None:
+    """Name the directories whose resolved files are left as they are."""
+    if resolved.copies:
+        names = format_list(sorted(resolved.copies))
+        echo(f"note: the resolved files in {names} are not updated: they are ignored, and no Sync reads them", err=True)
 
 
 def report_data_problems(checkout: Checkout, updates: Sequence[DirectoryUpdate], *, device: str) -> None:

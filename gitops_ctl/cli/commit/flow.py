@@ -3,7 +3,7 @@
 1. Resolve the data, and build a draft: an unsigned commit, made with a copy of the index.
 2. Check the files of the draft, and show what it changes on each device. If values would stay on a device because Git
    does not own them, first ask whether to remove them, and then build the draft again with that choice.
-   If it would cause an outage, offer to add the consent.
+   If it would cause an outage, offer to add the consent. If it resolves a colleague's earlier change, ask.
 3. Try the draft against the trust policy, so that nobody is asked to sign what would be rejected.
 4. Ask, sign the tree that was shown, and verify the signature.
 5. Move HEAD and write the files. With review on, put the commit on a branch `review/NAME` instead, unless it is
@@ -22,10 +22,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.object_names import build_object_name
+from gitops_ctl.cli.commit.carried import ask_in_commit, show_carried
 from gitops_ctl.cli.commit.checks import (
     TrustCheck,
     check_draft,
     hold_back_output,
+    report_copies,
     report_data_problems,
     require_no_rewrite,
     require_safe_edits,
@@ -89,6 +91,7 @@ from gitops_ctl.workflows.projects.trees import (
     find_resolved_files,
     open_work_tree,
 )
+from gitops_ctl.workflows.projects.unresolved import UnresolvedChange
 
 if TYPE_CHECKING:
     from gitops_ctl.jobs.change import ObjectPlan
@@ -135,6 +138,7 @@ class _ShownDraft:
     view: ClusterView
     branches: ReviewBranches
     default_message: str
+    carried: Sequence[UnresolvedChange]
 
 
 def commit_change(
@@ -310,6 +314,7 @@ def resolve_data(
 
         configs = None if enforced is None else [build_object_name(name) for name in enforced]
         updates += plan_controller_updates(tree.files, resolved.controllers, enforced=configs)
+    report_copies(resolved)
     report_data_problems(checkout, updates, device=device)
     known = sorted({file.name for update in updates for file in update.files})
     if enforced is not None and not known:
@@ -329,6 +334,7 @@ def _commit_draft(checkout: Checkout, previewed: _PreviewedDraft, request: Commi
     if request.allow_outage:
         previewed = _add_outage_consents(checkout, previewed, request.target)
     shown = _show_draft(checkout, previewed, policy_path=request.policy_path)
+    ask_in_commit(checkout, shown.carried, previewed.changed, previewed.preview.network, yes=request.yes)
     if not request.yes and (consents := ask_for_consents(checkout, previewed.preview.network)):
         amended, updates = amend_draft(checkout, shown.draft, shown.updates, consents)
         shown = replace(shown, draft=amended, updates=updates)
@@ -401,11 +407,12 @@ def _show_draft(checkout: Checkout, previewed: _PreviewedDraft, *, policy_path: 
     diffs = previewed.preview.diffs
     _print_change(checkout, previewed)
     report_left(diffs)
+    carried = show_carried(checkout, [draft.parent], draft.tree)
 
     branches = find_branches(checkout, view.sources)
     show_policy_effects(branches, draft, view.sources, policy_path=policy_path)
     message = describe_revert(checkout) or _build_message(previewed.changed, diffs)
-    return _ShownDraft(draft, previewed.updates, view, branches, message)
+    return _ShownDraft(draft, previewed.updates, view, branches, message, carried)
 
 
 def _check_trust(shown: _ShownDraft, *, message: str, policy_path: str) -> TrustCheck | None:

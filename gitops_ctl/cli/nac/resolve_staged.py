@@ -4,7 +4,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from gitops_ctl.cli.commit.checks import report_data_problems
+from gitops_ctl.cli.commit.carried import ask_in_hook, show_carried
+from gitops_ctl.cli.commit.checks import report_copies, report_data_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.nac.export import ExportPlan
@@ -31,6 +32,7 @@ def plan_all(staged: StagedFiles) -> list[DirectoryUpdate]:
         from gitops_ctl.workflows.projects.controllers import plan_controller_updates  # noqa: PLC0415 - loads the adapters
 
         updates += plan_controller_updates(staged.tree.files, resolved.controllers, enforced=None)
+    report_copies(resolved)
     report_data_problems(staged.checkout, updates, device="")
     return updates
 
@@ -43,13 +45,14 @@ def write_plans(
     `updates` are those that made the plans, if they cover the whole repository.
 
     Raises:
-        Refused: the commit has a new secret or a cut value, and nothing is written. Or it starts to enforce a device
-            that would keep deleted values, which needs an answer.
+        Refused: the commit has a new secret or a cut value, or carries along a colleague's change; nothing is
+            written. Or it starts to enforce a device that would keep deleted values, which needs an answer.
     """
     checkout = staged.checkout
     tree = staged.build_tree(plans)
     parents = staged.list_parents()
     require_no_new_value(list_new_values(checkout.store, parents, tree, updates=updates, cache=checkout.documents))
+    ask_in_hook(checkout, show_carried(checkout, parents, tree, is_resolved=bool(updates)))
 
     if kept := staged.write(plans, stages=stages):
         echo(f"note: {format_list(kept)} has edits that are not staged, so its working copy is left as it is", err=True)

@@ -5,18 +5,19 @@ import posixpath
 import re
 import stat
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.git_cli import list_git_ignored
+from gitops_ctl.documents.check.sync_paths import SyncPath, find_sync_paths, select_per_sync
 from gitops_ctl.documents.files.selection import SelectableFile, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.nac.conflicts import take_side
-from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION, find_source, is_same_source
+from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION, find_source, is_same_source, report_lost_source
 from gitops_ctl.documents.nac.files import (
     MAX_FILE_BYTES,
     DirectoryFiles,
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
     from gitops_ctl.core.repository.store import ObjectStore
 
 _SOURCE_LINE: Final = re.compile(re.escape(SOURCE_ANNOTATION.encode()) + rb"""["']?\s*:\s*[^\n]*""")
+_SYNC_KIND: Final = re.compile(rb"\bSync\b")
 _CONTROLLER_KIND: Final = "NetworkControllerConfig"
 
 
@@ -53,25 +55,35 @@ class ResolveTarget:
 
 @dataclass(frozen=True, slots=True)
 class RepositoryTree:
-    """The files of a commit or a working tree. `manifests` are the paths of those that a Sync would read."""
+    """The files of a commit or a working tree.
+
+    Attributes:
+        manifests: the paths of those that a Sync would read. A Sync honors no ignore file above its directory.
+        ignored: the other document files. A renderer, or a Sync of another repository, may read them.
+    """
 
     files: ProjectFiles
     manifests: tuple[str, ...]
+    ignored: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class ResolvedFiles:
-    """The resolved files of a tree: the paths of those of devices, and the documents of those of controllers."""
+    """The resolved files of a tree: the paths of those of devices, and the documents of those of controllers.
+
+    `copies` are the ignored directories whose resolved files are left as they are.
+    """
 
     devices: dict[ResolveTarget, list[str]]
     controllers: list[Document]
+    copies: set[str] = field(default_factory=set)
 
 
 def open_work_tree(checkout: Path) -> RepositoryTree:
     """Open the files of a checkout on disk. Each read is cached, so that a later edit cannot mix two states."""
     entries = scan_worktree(checkout, excluded=frozenset(list_git_ignored(checkout)))
-    manifests = _list_manifests(entries, lambda entry: read_entry(entry, root=checkout))
-    return RepositoryTree(RecordingFiles(DirectoryFiles(checkout)), manifests)
+    manifests, ignored = _list_manifests(entries, lambda entry: read_entry(entry, root=checkout))
+    return RepositoryTree(RecordingFiles(DirectoryFiles(checkout)), manifests, ignored)
 
 
 def apply_edits(tree: RepositoryTree, edits: Mapping[str, bytes | None]) -> RepositoryTree:
@@ -80,7 +92,9 @@ def apply_edits(tree: RepositoryTree, edits: Mapping[str, bytes | None]) -> Repo
         return tree
     files = RecordingFiles(EditedFiles(tree.files, edits))
     added = (path for path in edits if path.endswith((".yaml", ".yml")) and not tree.files.is_file(path))
-    return RepositoryTree(files, tuple(path for path in (*tree.manifests, *added) if edits.get(path, b"") is not None))
+    deleted = {path for path, data in edits.items() if data is None}
+    manifests = tuple(path for path in (*tree.manifests, *added) if path not in deleted)
+    return RepositoryTree(files, manifests, tuple(path for path in tree.ignored if path not in deleted))
 
 
 def open_commit_tree(store: ObjectStore, commit: str) -> RepositoryTree:
@@ -112,25 +126,51 @@ def open_tree(store: ObjectStore, tree: str, *, submodule_files: Collection[str]
             raise NacError(f"the file is larger than {MAX_FILE_BYTES // 2**20} MiB", Origin(path))
         return store.blob(blobs[path])
 
-    manifests = _list_manifests(entries, lambda entry: store.blob(entry.id))
-    return RepositoryTree(RecordingFiles(ListedFiles((*blobs, *submodule_files), read)), manifests)
+    manifests, ignored = _list_manifests(entries, lambda entry: store.blob(entry.id))
+    return RepositoryTree(RecordingFiles(ListedFiles((*blobs, *submodule_files), read)), manifests, ignored)
 
 
 def _list_manifests[EntryT: SelectableFile](
     entries: Iterable[EntryT], read: Callable[[EntryT], bytes]
-) -> tuple[str, ...]:
-    selected = select_files(entries, path="", read=read)
-    return tuple(entry.path for entry in (*selected.files, *selected.unrendered))
+) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the paths of the manifests, and those of the ignored document files."""
+    listed = list(entries)
+    selected = select_files(listed, path="", read=read)
+
+    def list_syncs(entry: EntryT) -> Iterable[SyncPath]:
+        data = read(entry)
+        return find_sync_paths(load(data, file=entry.path).documents) if _SYNC_KIND.search(data) else ()
+
+    if selected.hidden:
+        selected, _ = select_per_sync(listed, paths=[""], read=read, syncs_in=list_syncs)
+    manifests = tuple(entry.path for entry in (*selected.files, *selected.unrendered))
+    return manifests, tuple(entry.path for entry in selected.hidden)
 
 
 def find_resolved_files(tree: RepositoryTree) -> ResolvedFiles:
     """Find the files of a tree that were generated from Network as Code data, by their source annotation.
 
-    Of the device files in one directory that name the same data, only the first is parsed.
+    Ignored device files count too, unless they are a copy: their data is gone, or has its files elsewhere.
     """
+    found = _find_among(tree, tree.manifests)
+    ignored = _find_among(tree, tree.ignored)
+
+    roots = {target.root for target in found.devices}
+    for target, paths in ignored.devices.items():
+        is_copy = target.root in roots or report_lost_source(tree.files, paths[0], target.root)
+        if target in found.devices or not is_copy:
+            found.devices.setdefault(target, []).extend(paths)
+        else:
+            found.copies.add(target.directory)
+    found.copies.update(posixpath.dirname(document.file) for document in ignored.controllers)
+    return found
+
+
+def _find_among(tree: RepositoryTree, manifests: Iterable[str]) -> ResolvedFiles:
+    """Of the device files in one directory that name the same data, only the first is parsed."""
     found = ResolvedFiles({}, [])
     groups: dict[tuple[str, bytes], list[str]] = {}
-    for path in tree.manifests:
+    for path in manifests:
         try:
             data = tree.files.read_file(path)
         except NacError:
