@@ -14,6 +14,7 @@ import textwrap
 import traceback
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TextIO
 
 import click
@@ -22,6 +23,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.system.full_disk import find_full_disk, find_mount_point, is_out_of_space
 
 _PRINTED = "gitops_ctl.printed"
 _BEFORE_QUESTIONS = "gitops_ctl.before_questions"
@@ -33,7 +35,6 @@ _ELLIPSIS = "…"
 _HEADING_WIDTH = 100
 _MIN_LAST_WIDTH = 20
 """Minimum width of the last column before other columns are dropped."""
-_NO_SPACE = (errno.ENOSPC, errno.EDQUOT)
 _NO_ACCESS = (errno.EACCES, errno.EPERM, errno.EROFS)
 
 
@@ -232,7 +233,9 @@ def confirm(question: str, *, hint: str, err: bool = False) -> None:
 
 def report_error(error: GitopsError) -> None:
     """Write a GitopsError to stderr."""
-    _write_error(error.code, error.message, location=error.subject, hint=error.hint)
+    full = _describe_full_disk(error.__context__) if error.code is not ErrorCode.DISK_SHORT else ""
+    message = f"{error.message}; {full}" if full else error.message
+    _write_error(error.code, message, location=error.subject, hint=error.hint)
 
 
 def report_usage(error: click.ClickException) -> None:
@@ -243,11 +246,9 @@ def report_usage(error: click.ClickException) -> None:
 
 
 def report_os_error(error: OSError) -> None:
-    """Report a full disk or a denied path on stderr. Any other OSError is reported as a bug."""
+    """Report a denied path on stderr. Any other OSError is reported as `report_internal` does."""
     location = str(error.filename or "")
-    if error.errno in _NO_SPACE:
-        report_error(BlockedError(str(error.strerror), code=ErrorCode.DISK_SHORT, subject=location))
-    elif error.errno in _NO_ACCESS and location:
+    if error.errno in _NO_ACCESS and location:
         hint = "grant this user access, or set XDG_STATE_HOME and XDG_CACHE_HOME to writable directories"
         report_error(BlockedError(str(error.strerror), code=ErrorCode.LOCAL_SYSTEM, subject=location, hint=hint))
     else:
@@ -255,7 +256,13 @@ def report_os_error(error: OSError) -> None:
 
 
 def report_internal(error: Exception) -> None:
-    """Report a bug on stderr, with a traceback if GITOPS_CTL_TRACEBACK is set."""
+    """Report a full disk on stderr, or else a bug, with a traceback if GITOPS_CTL_TRACEBACK is set."""
+    if full := _describe_full_disk(error):
+        cause = getattr(error, "strerror", None) or str(error)
+        location = str(getattr(error, "filename", None) or "")
+        _write_error(ErrorCode.DISK_SHORT, f"{cause}; {full}", location=location, hint=ErrorCode.DISK_SHORT.fix)
+        return
+
     frame = traceback.extract_tb(error.__traceback__)[-1]
     message = f"{type(error).__name__}: {error}"
     location = f"{frame.filename}:{frame.lineno}"
@@ -263,6 +270,20 @@ def report_internal(error: Exception) -> None:
     _write_error(ErrorCode.INTERNAL, message, location=location, hint=hint)
     if os.environ.get("GITOPS_CTL_TRACEBACK"):
         traceback.print_exception(error)
+
+
+def _describe_full_disk(error: BaseException | None) -> str:
+    """Name the disk that an error, or one that it was raised for, has found full. Return "" for any other error."""
+    while error is not None and not is_out_of_space(error):
+        error = error.__context__
+    if error is None:
+        return ""
+
+    if isinstance(error, OSError) and isinstance(error.filename, str):
+        return f"the disk at {find_mount_point(Path(error.filename))} is full"
+    places = (os.environ.get(name) or "." for name in ("XDG_CACHE_HOME", "XDG_STATE_HOME", "HOME"))
+    disk = find_full_disk([Path(), *map(Path, places)])
+    return f"the disk at {disk} is full" if disk else "a disk or a quota is full"
 
 
 def uses_color(stream: TextIO) -> bool:

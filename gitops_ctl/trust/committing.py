@@ -8,7 +8,9 @@
 `commit_files` runs all four. Git hooks do not run.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+import shlex
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
@@ -16,12 +18,13 @@ from pathlib import Path
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.commit_builder import write_tree
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, require_git_identity, run_git
 from gitops_ctl.core.repository.store import EMPTY_TREE
 from gitops_ctl.core.repository.tree import find_entry
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import report_history
@@ -49,8 +52,9 @@ def commit_files(directory: Path, files: Mapping[str, bytes], *, message: str) -
         if request and (refusal := find_signed_refusal(checkout, request, commit)):
             raise refusal
         advance_head(checkout, commit, parent=parent, message=message)
-        write_files(checkout.path, files)
-        run_git("reset", "--quiet", "--", *(f":(literal){name}" for name in files), directory=checkout.path)
+        with explain_unwritten(checkout.path, files):
+            write_files(checkout.path, files)
+            run_git("reset", "--quiet", "--", *(f":(literal){name}" for name in files), directory=checkout.path)
 
 
 def draft_files(checkout: Checkout, parent: str, files: Mapping[str, bytes]) -> str:
@@ -152,6 +156,22 @@ def advance_head(checkout: Checkout, commit: str, *, parent: str, message: str) 
     run_git("update-ref", "-m", f"commit: {subject}", "HEAD", commit, parent, directory=checkout.path, hint=hint)
 
 
+@contextmanager
+def explain_unwritten(directory: Path, paths: Iterable[str]) -> Iterator[None]:
+    """If the block cannot write the `paths` of a commit that is made, say how to get them.
+
+    Left as they are, the next commit would undo that one.
+    """
+    try:
+        yield
+    except (OSError, GitopsError) as error:
+        restore = shlex.join(("git", "-C", str(directory), "restore", "-s", "HEAD", "-SW", "--", *paths))
+        hint = f"make room or correct the cause, and run `{restore}`"
+        cause = error.message if isinstance(error, GitopsError) else error.strerror
+        message = f"the commit is made, but the working tree lacks some of it: {cause}"
+        raise BlockedError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(directory), hint=hint) from error
+
+
 def write_files(directory: Path, files: Mapping[str, bytes | None]) -> None:
     """Write files into a working tree. None deletes the file."""
     for name, data in files.items():
@@ -159,4 +179,4 @@ def write_files(directory: Path, files: Mapping[str, bytes | None]) -> None:
             (directory / name).unlink(missing_ok=True)
         else:
             (directory / name).parent.mkdir(parents=True, exist_ok=True)
-            (directory / name).write_bytes(data)
+            replace_file((directory / name).resolve(), data)

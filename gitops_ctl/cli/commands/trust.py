@@ -18,6 +18,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.trust.checkout import find_checkout_root, open_checkout
 from gitops_ctl.trust.policy import shadowed_rules, warnings
 from gitops_ctl.trust.policy.lockout import HINT, find_lockout
@@ -72,7 +73,7 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
     policy = load_policy(text.encode(), path=policy_path)
     try:
         target.parent.mkdir(parents=True, exist_ok=True)
-        target.write_text(text)
+        replace_file(target, text.encode())
     except OSError as error:
         hint = "choose another location with -C or --policy-path"
         raise Refused(f"cannot write {target}: {error.strerror}", code=ErrorCode.USAGE, hint=hint) from error

@@ -12,6 +12,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.system.full_disk import find_full_disk
 
 SIGNING_HINT: Final = "check the git settings gpg.format and user.signingKey; SSH signatures need ssh-keygen"
 
@@ -117,7 +118,13 @@ def _run_git(
         raise Refused(f"cannot run git: {error.strerror}", code=ErrorCode.USAGE, hint="install Git") from error
     if process.returncode:
         reason = " ".join(process.stderr.decode(errors="replace").split())[:500]
-        raise Refused(f"git {arguments[0]} failed: {reason}", code=ErrorCode.USAGE, subject=str(directory), hint=hint)
+        message = f"git {arguments[0]} failed: {reason}"
+        # Git often leaves out why it could not write, as in "unable to write new index file".
+        if disk := find_full_disk([directory]):
+            then = f"; {hint}" if hint and hint != SIGNING_HINT else ""
+            hint = f"free space on the disk at {disk}{then}"
+            raise Refused(message, code=ErrorCode.DISK_SHORT, subject=disk, hint=hint)
+        raise Refused(message, code=ErrorCode.USAGE, subject=str(directory), hint=hint)
     return process
 
 

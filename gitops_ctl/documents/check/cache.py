@@ -14,6 +14,7 @@ from typing import Final
 import msgspec
 
 from gitops_ctl import __version__
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.documents.check.file_report import FileReport, ReportRow, decode_report
 from gitops_ctl.documents.check.sync_paths import SyncPath
 from gitops_ctl.documents.files.worktree import Stamp
@@ -119,11 +120,7 @@ class CheckCache:
         try:
             payload = msgspec.json.encode(run)
             digest = hashlib.sha256(payload).hexdigest().encode()
-            self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            handle, temporary = tempfile.mkstemp(dir=self._file.parent)
-            with os.fdopen(handle, "wb") as out:
-                out.write(digest + b"\n" + payload)
-            Path(temporary).replace(self._file)
+            write_private(self._file, digest + b"\n" + payload)
         except OSError, UnicodeEncodeError:
             return
 

@@ -39,8 +39,11 @@ async def install_archive(
 
     def unpack_into_place() -> None:
         shutil.rmtree(staging, ignore_errors=True)
-        unpack(archive, staging)
-        staging.rename(directory)
+        try:
+            unpack(archive, staging)
+            staging.rename(directory)
+        finally:
+            shutil.rmtree(staging, ignore_errors=True)
         archive.unlink()
 
     try:

@@ -23,6 +23,7 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.progress import ProgressDisplay
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.golang import GoTool, build_program, ensure_go, inspect_go
 from gitops_ctl.server.programs.recipes import Recipe
@@ -115,9 +116,7 @@ class ProgramBuilder:
 
     def _report(self, text: str, done: int, total: int) -> None:
         self._progress.update(text, done=done, total=total)
-        temporary = self._progress_file.with_suffix(".new")
-        temporary.write_text(json.dumps([text, done, total]))
-        temporary.replace(self._progress_file)
+        replace_file(self._progress_file, json.dumps([text, done, total]).encode())
 
     def _report_other_process(self) -> None:
         text = "starting"

@@ -69,14 +69,15 @@ async def _download_module(module_files: ModuleFiles) -> Path:
 
 def _copy(patterns: tuple[str, ...], root: Path, target: Path) -> None:
     temporary = target.with_name(f".{target.name}.{os.getpid()}")
-    for pattern in patterns:
-        for source in root.glob(pattern):
-            if source.name != "kustomization.yaml" and source.is_file():
-                copy = temporary / source.relative_to(root)
-                copy.parent.mkdir(parents=True, exist_ok=True)
-                shutil.copyfile(source, copy)
     try:
+        for pattern in patterns:
+            for source in root.glob(pattern):
+                if source.name != "kustomization.yaml" and source.is_file():
+                    copy = temporary / source.relative_to(root)
+                    copy.parent.mkdir(parents=True, exist_ok=True)
+                    shutil.copyfile(source, copy)
         temporary.rename(target)
     except OSError:
-        # Another process was faster; its files are the same.
-        shutil.rmtree(temporary)
+        shutil.rmtree(temporary, ignore_errors=True)
+        if not target.is_dir():  # otherwise another process was faster, and its files are the same
+            raise

@@ -60,12 +60,16 @@ def write_volume(directory: Path, files: Mapping[str, bytes]) -> None:
         return
     directory.mkdir(parents=True, exist_ok=True, mode=0o700)
     version = Path(tempfile.mkdtemp(prefix="..", dir=directory))
-    for path, content in files.items():
-        write_private(version / path, content)
     pending = directory / f"{_DATA}_tmp"
-    pending.unlink(missing_ok=True)
-    pending.symlink_to(version.name)
-    pending.replace(data)
+    try:
+        for path, content in files.items():
+            write_private(version / path, content)
+        pending.unlink(missing_ok=True)
+        pending.symlink_to(version.name)
+        pending.replace(data)
+    except OSError:
+        shutil.rmtree(version)
+        raise
     visible = {path.partition("/")[0] for path in files}
     existing = {entry.name for entry in directory.iterdir() if not entry.name.startswith("..")}
     for name in visible - existing:

@@ -13,6 +13,7 @@ import yaml
 from gitops_ctl.api.names import ANNOTATION_APPLY, OWN_GROUPS
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.documents.check.sync_paths import SYNC
 from gitops_ctl.documents.dumper import DocumentDumper
 from gitops_ctl.documents.files.ignore import IGNORE_FILE, parse_ignore
@@ -220,7 +221,4 @@ def write_files(root: Path, changes: Sequence[FileChange]) -> None:
             path.unlink()
         elif change.action in (FileAction.CREATE, FileAction.UPDATE):
             path.parent.mkdir(parents=True, exist_ok=True)
-            temporary = path.with_name(f".{path.name}.new")
-            temporary.unlink(missing_ok=True)
-            temporary.write_text(change.content, encoding="utf-8")
-            temporary.replace(path)
+            replace_file(path, change.content.encode())

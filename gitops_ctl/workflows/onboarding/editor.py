@@ -12,6 +12,7 @@ from typing import Final
 from gitops_ctl.api.schemas.json_schema import combine_editor_schemas
 from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.devices.config.validation.raw_schema import build_raw_schema
 
 KINDS_SCHEMA: Final = ".gitops-ctl.schema.json"
@@ -64,13 +65,12 @@ def write_editor_files(checkout: Path, setup: EditorSetup) -> None:
     exclude.parent.mkdir(exist_ok=True)
     lines = exclude.read_bytes().splitlines() if exclude.exists() else []
     lines += [pattern for name in setup.files if (pattern := f"/{name}".encode()) not in lines]
-    exclude.write_bytes(b"\n".join(lines) + b"\n")
+    replace_file(exclude.resolve(), b"\n".join(lines) + b"\n")
 
     for name, text in setup.files.items():
         file = checkout / name
         file.parent.mkdir(exist_ok=True)
-        file.unlink(missing_ok=True)  # a symlink from the repository could lead anywhere
-        file.write_text(text, encoding="utf-8")
+        replace_file(file, text.encode())  # it follows no symlink from the repository, which could lead anywhere
 
 
 def format_kinds_schema() -> str:

@@ -27,6 +27,7 @@ from gitops_ctl.core.repository.history import list_reachable
 from gitops_ctl.core.repository.objects import compute_object_id
 from gitops_ctl.core.repository.remote.fetch import Ref
 from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.system.private_file import replace_file
 
 LOCK_FILE: Final = "in-use"
 UNFINISHED_FILE: Final = "unfinished"
@@ -116,9 +117,7 @@ def record_packs(path: Path) -> None:
     The caller must hold the lock.
     """
     names = _read_pack_list(path) | {pack.stem for pack in list_pack_files(path) if pack.with_suffix(".idx").exists()}
-    fresh = path / f"{PACKS_FILE}.lock"
-    fresh.write_text("".join(f"{name}\n" for name in sorted(names)))
-    fresh.replace(path / PACKS_FILE)
+    replace_file(path / PACKS_FILE, "".join(f"{name}\n" for name in sorted(names)).encode())
 
 
 def _read_pack_list(path: Path) -> set[str]:

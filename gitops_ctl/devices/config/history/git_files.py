@@ -136,9 +136,13 @@ class GitFiles:
             path.write_bytes(data)
             return
         unfinished = self.path / WRITING_DIRECTORY / "file"
-        unfinished.write_bytes(data)
-        _sync(unfinished)
-        unfinished.replace(path)
+        try:
+            unfinished.write_bytes(data)
+            _sync(unfinished)
+            unfinished.replace(path)
+        except OSError:
+            unfinished.unlink(missing_ok=True)
+            raise
         _sync(path.parent)
 
     @cached_property

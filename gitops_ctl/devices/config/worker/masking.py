@@ -10,7 +10,6 @@ creates a key and writes the Secret, and the others wait for it.
 
 import asyncio
 import math
-import os
 import secrets
 import threading
 from base64 import b64decode, b64encode
@@ -24,6 +23,7 @@ import structlog
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, WORKER_KEY_SECRET
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.system.private_file import replace_file, write_private
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -135,12 +135,7 @@ def _read_or_create(path: Path, offered: bytes) -> bytes:
         path.chmod(0o600)
         return key
     key = offered if len(offered) == _KEY_BYTES else secrets.token_bytes(_KEY_BYTES)
-    fresh = path.with_suffix(".new")
-    with open(os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
-        file.write(key)
-        file.flush()
-        os.fsync(file.fileno())
-    fresh.replace(path)
+    write_private(path, key, durable=True)
     return key
 
 
@@ -169,9 +164,7 @@ class KnownSecretFiles:
             known = values + [value for value in known if value not in values][:MAX_FORMER_VALUES]
             try:
                 self._directory.mkdir(mode=0o700, exist_ok=True)
-                fresh = self._directory / f".{device[-200:]}"  # the workers of a server share the directory
-                fresh.write_text(mask.seal(msgspec.json.encode(known).decode()), encoding="ascii")
-                fresh.replace(self._directory / device)
+                replace_file(self._directory / device, mask.seal(msgspec.json.encode(known).decode()).encode())
             except OSError as error:
                 log.warning("values to mask not stored", device=device, error=str(error))
             return known

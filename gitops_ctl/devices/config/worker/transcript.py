@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import NetconfExchange
 from gitops_ctl.devices.access.suppression import log_and_suppress
@@ -129,9 +130,7 @@ class TranscriptFiles:
         path = self._get_path(device, is_unfinished)
         self._directory.mkdir(mode=0o700, exist_ok=True)
         path.parent.mkdir(exist_ok=True)
-        fresh = path.with_name("_" + path.name[-200:])  # no device has such a name
-        fresh.write_text(bound_transcript(text), encoding="utf-8")
-        fresh.replace(path)
+        replace_file(path, bound_transcript(text).encode())
 
     def remove_unfinished(self, device: str) -> None:
         with log_and_suppress(OSError, action="remove a transcript", device=device):

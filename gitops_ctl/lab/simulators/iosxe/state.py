@@ -6,7 +6,6 @@ and sizes are bytes.
 """
 
 import fcntl
-import os
 import re
 import time
 from collections.abc import Callable, Iterator
@@ -16,6 +15,7 @@ from typing import Any, TypedDict, Unpack
 
 import msgspec
 
+from gitops_ctl.core.system.private_file import replace_file
 from gitops_ctl.lab.simulators.iosxe.flash import finish_add
 
 AUTO_ABORT_S = 7200
@@ -82,9 +82,7 @@ class DeviceFile:
         return self.path.read_bytes()
 
     def _save(self, device: dict[str, Any]) -> None:
-        temporary = self.path.with_name(f"{self.path.name}.new")
-        temporary.write_bytes(msgspec.json.encode(device))
-        os.replace(temporary, self.path)
+        replace_file(self.path, msgspec.json.encode(device))
 
 
 def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supervisors: int = 1) -> dict[str, Any]:

@@ -8,10 +8,11 @@ The machine boots with the saved configuration, so a reboot discards a tried con
 import base64
 import hashlib
 import json
-import os
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+
+from gitops_ctl.core.system.private_file import replace_file
 
 
 @dataclass
@@ -55,9 +56,7 @@ class StateFile:
             "applies": self.applies,
             "etcd": self.etcd_members,
         }
-        temporary = self.path.with_suffix(f".{os.getpid()}")
-        temporary.write_text(json.dumps(obj))
-        temporary.replace(self.path)
+        replace_file(self.path, json.dumps(obj).encode())
 
 
 def sha256(text: bytes) -> str:
