@@ -7,6 +7,7 @@ import os
 import re
 import subprocess
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -118,14 +119,24 @@ def _run_git(
         raise Refused(f"cannot run git: {error.strerror}", code=ErrorCode.USAGE, hint="install Git") from error
     if process.returncode:
         reason = " ".join(process.stderr.decode(errors="replace").split())[:500]
-        message = f"git {arguments[0]} failed: {reason}"
+        command = next((word for word in arguments if not word.startswith("-") and "=" not in word), arguments[0])
+        message = f"git {command} failed: {reason}"
         # Git often leaves out why it could not write, as in "unable to write new index file".
         if disk := find_full_disk([directory]):
+            _remove_unfinished_objects(directory)
             then = f"; {hint}" if hint and hint != SIGNING_HINT else ""
             hint = f"free space on the disk at {disk}{then}"
             raise Refused(message, code=ErrorCode.DISK_SHORT, subject=disk, hint=hint)
         raise Refused(message, code=ErrorCode.USAGE, subject=str(directory), hint=hint)
     return process
+
+
+def _remove_unfinished_objects(directory: Path) -> None:
+    """Remove the temporary files that Git leaves when a disk is full. No other Git can finish one there either."""
+    if objects := os.fsdecode(_query_git("rev-parse", "--git-path", "objects", directory=directory)).strip():
+        with suppress(OSError):
+            for file in (directory / objects).glob("??/tmp_obj_*"):
+                file.unlink()
 
 
 def _query_git(*arguments: str, directory: Path, environment: Mapping[str, str] | None = None) -> bytes:

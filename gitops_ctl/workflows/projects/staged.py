@@ -26,7 +26,7 @@ class StagedFiles:
     def __init__(self, checkout: Checkout) -> None:
         self.checkout = checkout
         self._index = checkout.path / os.environ.get("GIT_INDEX_FILE", Path(checkout.repository.path, "index"))
-        hint = "settle the conflicts first; `gitops-ctl nac resolve PATH --write DIR` repairs those in resolved files"
+        hint = "settle any conflicts first; `gitops-ctl nac resolve PATH --write DIR` repairs those in resolved files"
         self._tree_id = tree = run_git("write-tree", directory=checkout.path, hint=hint)
         self.tree = open_tree(checkout.store, tree, submodule_files=_list_submodule_files(checkout, tree))
 

@@ -59,10 +59,12 @@ def test_an_error_that_was_raised_for_a_full_local_disk_names_it(disk, capsys, c
     assert (f" {disk} " in capsys.readouterr().err) == is_named
 
 
-def test_a_failure_of_git_names_the_disk(disk, tmp_path):
-    with pytest.raises(Refused) as caught:
-        run_git("write-tree", directory=tmp_path)
+def test_a_failure_of_git_names_the_disk_and_leaves_no_unfinished_object(disk, tmp_path):
+    run_git("init", directory=tmp_path)
+    with pytest.raises(Refused) as caught, fail_long_writes():
+        run_git("hash-object", "-w", __file__, directory=tmp_path)
     assert (caught.value.code, caught.value.subject) == (ErrorCode.DISK_SHORT, disk)
+    assert list(tmp_path.glob(".git/objects/??/*")) == []
 
 
 def test_a_failed_save_of_the_cache_leaves_only_the_earlier_one(tmp_path):
