@@ -32,7 +32,7 @@ class UnresolvedChange:
 
 
 @dataclass(slots=True)
-class _DueFiles:
+class DueFiles:
     """What resolving a commit would write, by path, and the files that it reads. None removes a file."""
 
     contents: dict[str, bytes | None] = field(default_factory=dict)
@@ -43,7 +43,7 @@ def find_unresolved_changes(
     store: ObjectStore, tip: str, files: Collection[str], known: ResolveCache
 ) -> list[UnresolvedChange]:
     """Return the commits up to `tip` whose change of the data one of the resolved `files` lacks, later ones first."""
-    plan = cache(partial(_plan_commit, store, known))
+    plan = cache(partial(plan_commit, store, known))
     found: dict[str, UnresolvedChange] = {}
     pending = {tip: plan(tip).contents.keys() & files}
     while pending:
@@ -76,7 +76,8 @@ def find_unresolved_changes(
     return list(found.values())
 
 
-def _plan_commit(store: ObjectStore, known: ResolveCache, commit: str) -> _DueFiles:
+def plan_commit(store: ObjectStore, known: ResolveCache, commit: str) -> DueFiles:
+    """Return what resolving the data of a commit would write. `known` is updated."""
     tree = open_commit_tree(store, commit)
     resolved = find_resolved_files(tree)
     updates = [plan_update(tree.files, target, known) for target in resolved.devices if is_in_repository(target.root)]
@@ -85,7 +86,7 @@ def _plan_commit(store: ObjectStore, known: ResolveCache, commit: str) -> _DueFi
 
         updates += plan_controller_updates(tree.files, resolved.controllers)
 
-    due = _DueFiles()
+    due = DueFiles()
     for update in updates:
         due.inputs.update(update.project.input_files)
         due.contents |= {**update.plan.created, **update.plan.changed, **dict.fromkeys(update.plan.removed)}
