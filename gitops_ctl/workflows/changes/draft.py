@@ -26,7 +26,7 @@ from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, format_re
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
-from gitops_ctl.trust.committing import advance_head, write_files
+from gitops_ctl.trust.committing import advance_head, explain_unwritten, write_files
 from gitops_ctl.workflows.projects.hand_edits import is_edited_by_hand, load_written
 from gitops_ctl.workflows.projects.merging import find_continue_command
 from gitops_ctl.workflows.projects.on_disk import write_plan
@@ -269,7 +269,9 @@ def move_head(checkout: Checkout, commit: str, draft: CommitDraft, updates: Sequ
     """Move HEAD to the signed commit of a draft, write the planned files, and update the index."""
     path = checkout.path
     advance_head(checkout, commit, parent=draft.parent, message=checkout.store.commit(commit).subject)
-    write_files(path, draft.rewritten)  # first, since resolving may have changed one of these files further
-    for update in updates:
-        write_plan(update.plan, path, path / update.target.directory)
+    directories = {update.target.directory or "." for update in updates}
+    with explain_unwritten(path, sorted({*draft.rewritten, *directories})):
+        write_files(path, draft.rewritten)  # first, since resolving may have changed one of these files further
+        for update in updates:
+            write_plan(update.plan, path, path / update.target.directory)
     run_git("reset", "--quiet", directory=path, hint="the commit is made; run `git reset` to update the index")
