@@ -184,8 +184,6 @@ def list_in_documents(
 ) -> Iterator[HarmfulValue]:
     """Yield the written-out secrets of the Secrets, devices and device configurations in one version of a file."""
     for document in load_documents(store, path, entry, (SECRET, DEVICE, *DEVICE_CONFIGS.values()), cache):
-        if document.encrypted:
-            continue
         if document.id.group_kind == SECRET.gvk.group_kind:
             yield from _list_in_secret(document)
         elif document.id.group_kind == DEVICE.gvk.group_kind:
@@ -195,11 +193,18 @@ def list_in_documents(
 
 
 def _list_in_secret(document: Document) -> Iterator[HarmfulValue]:
+    if document.encrypted:
+        return
     message = "the Secret has its values in clear text"
     problem = Diagnostic(ErrorCode.PLAIN_SECRET, message, document.file, document.line, hint=_SOPS_HINT)
     for value in (*get_object(document.tree, "data").values(), *get_object(document.tree, "stringData").values()):
-        if value and "${" not in str(value):  # a render fills that in
+        if value and not _is_filled_in(str(value)):
             yield HarmfulValue(problem, str(value))
+
+
+def _is_filled_in(value: str) -> bool:
+    """Return True for a variable of a render, or an expression of a chart."""
+    return "${" in value or "{{" in value
 
 
 def _list_in_device(document: Document) -> Iterator[HarmfulValue]:
@@ -207,7 +212,7 @@ def _list_in_device(document: Document) -> Iterator[HarmfulValue]:
         if found.code is not ErrorCode.PLAIN_SECRET:
             continue
         value = read_value(document.tree, found.pointer)
-        if "${" not in value:
+        if not _is_filled_in(value):
             yield HarmfulValue(replace(document.to_diagnostic(found), severity="error"), value)
 
 

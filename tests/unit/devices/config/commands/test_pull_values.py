@@ -98,6 +98,11 @@ def test_what_the_base_has_may_move_and_be_copied(bench):
     assert judge(bench, propose(bench, copy, moved)) == []
 
 
+def test_the_template_of_a_secret_in_a_chart_passes(bench):
+    template = 'apiVersion: v1\nkind: Secret\nmetadata: {name: a}\nstringData: {key: "{{ .Values.key }}"}\n'
+    assert judge(bench, propose(bench, {"chart/templates/secret.yaml": template})) == []
+
+
 def test_a_recovery_does_not_fail_for_the_secret_of_a_rejected_commit(bench):
     rejected = bench.head(WITH_COMMUNITY, branch="rejected")
     assert judge(bench, propose(bench, {CONFIG: None}, at=rejected), rejected_tip=rejected) == []
