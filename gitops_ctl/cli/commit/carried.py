@@ -17,7 +17,8 @@ from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.documents.check.cache import CheckCache
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, open_resolve_cache
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, is_tree_unchanged, open_resolve_cache
+from gitops_ctl.workflows.projects.trees import open_tree
 from gitops_ctl.workflows.projects.unresolved import UnresolvedChange, find_unresolved_changes
 
 if TYPE_CHECKING:
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 _SETTING: Final = "gitops-ctl.carry"
 """Git's setting with the commits that the user has agreed to carry along. It is the answer without a terminal."""
 _QUESTION: Final = "Carry that change along?"
+_TREES_SCOPE: Final = "\0resolved trees"
 _KEPT_TREES: Final = 20
 
 
@@ -40,11 +42,9 @@ def show_carried(
     trees = {parent: store.links(parent).tree for parent in parents}
     changed = [{change.path for change in diff_trees(store, earlier, tree)} for earlier in trees.values()]
 
-    # Most commits follow one that was resolved here, which need not be resolved again.
-    memory = CheckCache(checkout.path.resolve(), scope="\0resolved trees")
-    resolved = memory.load_as(list[str]) or []
-    if is_resolved and tree not in resolved:
-        memory.save([tree, *resolved[:_KEPT_TREES]])
+    resolved = _load_resolved_trees(checkout)
+    if is_resolved:
+        _remember_resolved(checkout, tree)
 
     with open_resolve_cache(checkout.path) as cache:
         known = ResolveCache(cache.program, dict(cache.results), validates=False)
@@ -60,6 +60,25 @@ def show_carried(
     for change in carried:
         echo(f"  {_describe(checkout, change)}, for {format_list(sorted(change.files), limit=3)}", err=True)
     return carried
+
+
+def note_resolved_head(checkout: Checkout) -> None:
+    """Remember that HEAD has no unresolved change, if the last resolve shows that. Call it before the next one."""
+    if checkout.repository.head_is_unborn:
+        return
+    tree = checkout.store.links(checkout.commit("HEAD")).tree
+    if tree not in _load_resolved_trees(checkout) and is_tree_unchanged(checkout.path, open_tree(checkout.store, tree)):
+        _remember_resolved(checkout, tree)
+
+
+def _load_resolved_trees(checkout: Checkout) -> list[str]:
+    """Return the last trees whose resolved files matched their data. They need not be resolved again."""
+    return CheckCache(checkout.path.resolve(), scope=_TREES_SCOPE).load_as(list[str]) or []
+
+
+def _remember_resolved(checkout: Checkout, tree: str) -> None:
+    trees = dict.fromkeys((tree, *_load_resolved_trees(checkout)))
+    CheckCache(checkout.path.resolve(), scope=_TREES_SCOPE).save(list(trees)[:_KEPT_TREES])
 
 
 def ask_in_commit(

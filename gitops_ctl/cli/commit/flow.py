@@ -22,7 +22,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.object_names import build_object_name
-from gitops_ctl.cli.commit.carried import ask_in_commit, show_carried
+from gitops_ctl.cli.commit.carried import ask_in_commit, note_resolved_head, show_carried
 from gitops_ctl.cli.commit.checks import (
     TrustCheck,
     check_draft,
@@ -279,6 +279,7 @@ def _open_draft(
 ) -> Iterator[tuple[CommitDraft, list[DirectoryUpdate]]]:
     """Resolve the data, and yield the unsigned commit with the updates of its resolved files."""
     parent = require_plain_head(checkout)
+    note_resolved_head(checkout)
     tree = tree or open_work_tree(checkout.path)
     if unconfirmed:
         edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}

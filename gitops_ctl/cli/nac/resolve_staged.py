@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from gitops_ctl.cli.commit.carried import ask_in_hook, show_carried
+from gitops_ctl.cli.commit.carried import ask_in_hook, note_resolved_head, show_carried
 from gitops_ctl.cli.commit.checks import report_copies, report_data_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
@@ -26,6 +26,7 @@ def open_staged(directory: Path) -> Iterator[StagedFiles]:
 
 def plan_all(staged: StagedFiles) -> list[DirectoryUpdate]:
     """Plan the update of every directory of resolved files in the index. An error in the data ends the command."""
+    note_resolved_head(staged.checkout)
     resolved = find_resolved_files(staged.tree)
     updates = plan_resolved_files(staged.checkout, staged.tree, resolved, enforced=None)
     if resolved.controllers:

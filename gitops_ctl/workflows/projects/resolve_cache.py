@@ -12,7 +12,7 @@ from gitops_ctl.documents.nac.export import plan_export
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
 from gitops_ctl.documents.nac.model import NacError, Override, ResolvedProject
-from gitops_ctl.workflows.projects.trees import ResolveTarget, find_resolved_files, open_work_tree
+from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolveTarget, find_resolved_files, open_work_tree
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,11 @@ def is_checkout_unchanged(checkout: Path) -> bool:
 
     Then no resolved file is stale. False means that only a resolve can tell.
     """
-    tree = open_work_tree(checkout)
+    return is_tree_unchanged(checkout, open_work_tree(checkout))
+
+
+def is_tree_unchanged(checkout: Path, tree: RepositoryTree) -> bool:
+    """Return what `is_checkout_unchanged` does, for any tree of the checkout."""
     resolved = find_resolved_files(tree)
     if resolved.controllers:  # their results are not cached
         return False

@@ -2,7 +2,7 @@
 
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.conditions import format_list
@@ -79,9 +79,10 @@ def find_stale_in_commit(checkout: Path, revision: str) -> list[StaleDirectory]:
 def find_stale_in_tree(tree: RepositoryTree, cache: ResolveCache) -> list[StaleDirectory]:
     """Return the directories of a tree whose resolved files do not match their Network as Code data.
 
-    Files that were resolved from data outside the repository cannot be checked, and are skipped.
+    Files that were resolved from data outside the repository cannot be checked, and are skipped. So are ignored files
+    that no Sync reads.
     """
-    resolved = find_resolved_files(tree)
+    resolved = find_resolved_files(replace(tree, ignored=()))
     devices = (
         _check_devices(tree.files, target, paths, cache)
         for target, paths in sorted(resolved.devices.items())
