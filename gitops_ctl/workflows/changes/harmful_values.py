@@ -100,7 +100,7 @@ def _list_projects(
     tree: RepositoryTree, device_files: Collection[str], updates: Sequence[DirectoryUpdate]
 ) -> Iterator[ResolvedProject]:
     """Yield the projects of a tree. Only those that `updates` lack are resolved."""
-    read = set()
+    read: set[str] = set()
     for update in updates:
         if not update.is_for_controller:
             has_secret = any(problem.code is ErrorCode.PLAIN_SECRET for problem in update.problems)
