@@ -1,6 +1,6 @@
-# Trust, pruning and pull requests depend on three records: the accepted revision in a GitSource's status, the objects
-# in an Inventory, and the changes in a Proposal. Only the manager may write them. Users in `admission.restorers` are
-# exempt, so that they can restore a backup.
+# Trust, pruning, pull requests and holds depend on four records: the accepted revision in a GitSource's status, the
+# objects in an Inventory, the changes in a Proposal, and the commit that each device has. Only the manager may write
+# them. Users in `admission.restorers` are exempt, so that they can restore a backup.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,6 +20,11 @@ spec:
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
         resources: [inventories, proposals]
+      - apiGroups: [""]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [configmaps]
+        resourceNames: [gitops-ctl-device-records]
   matchConditions:
     # The garbage collector changes only owner references and finalizers, and a user may annotate a Proposal.
     - name: a-record-changes

@@ -6050,6 +6050,17 @@ spec:
       resources:
       - inventories
       - proposals
+    - apiGroups:
+      - ''
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - configmaps
+      resourceNames:
+      - gitops-ctl-device-records
   matchConditions:
   - name: a-record-changes
     expression: (has(request.subResource) && request.subResource != '') || oldObject == null || !has(oldObject.spec) || !has(object.spec)

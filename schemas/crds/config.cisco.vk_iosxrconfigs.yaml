@@ -1478,8 +1478,18 @@ spec:
                     - Held
                     - Released
                     type: string
-                    description: '`Held` after a restore from a backup, until the device needs no change or a signed consent
+                    description: '`Held` if it is not known what the device has, until it needs no change or a signed consent
                       names the plan.'
+                  resumes:
+                    enum:
+                    - Record
+                    - Owner
+                    type: string
+                    description: 'Set for an object that continues an earlier one, until the device has its spec.
+
+
+                      `Record`: it is judged from the commit that the device had. `Owner`: it also owns what the earlier object
+                      owned.'
                 required:
                 - generation
                 - state
@@ -1685,6 +1695,9 @@ spec:
                 - at
                 type: object
                 x-kubernetes-map-type: atomic
+              inherited:
+                type: boolean
+                description: The worker has taken over what an earlier object owned, or has found that this is lost. See `grant.resumes`.
               ownership:
                 maxLength: 524288
                 type: string

@@ -222,7 +222,7 @@ subjects:
     name: {{ include "gitops-ctl.manager" . }}
     namespace: {{ .Release.Namespace | quote }}
 ---
-# The fleet policy and its ledger.
+# The fleet policy, its ledger, and the records of the devices.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -238,6 +238,11 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ $topology.fleetPolicy | quote }}, {{ $topology.ledger | quote }}]
     verbs: [get, patch]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [gitops-ctl-device-records]
+    # create is for the first apply. With resourceNames, it permits no other ConfigMap.
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -72,6 +72,7 @@ FamilyState = Literal["Pending", "InSync", "Drifted", "ApplyError", "Skipped", "
 ConsentType = Literal["MassRemoval", "ManagementChange"]
 GrantState = Literal["Granted", "Waiting", "Halted", "Denied", "ReadOnly"]
 RestoreState = Literal["Held", "Released"]
+Resumption = Literal["Record", "Owner"]
 OutcomeResult = Literal["Applied", "Unchanged", "Blocked", "Failed", "RolledBack"]
 CommitResult = Literal["Current", "Applied", "Unchanged", "Unverified", "Replaced", "Compared", "Unknown"]
 ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
@@ -282,7 +283,12 @@ class Grant(Model):
     halt: Halt | None = None
     """The failure that halts this object, or that halted it before its last change."""
     restore: RestoreState | None = None
-    """`Held` after a restore from a backup, until the device needs no change or a signed consent names the plan."""
+    """`Held` if it is not known what the device has, until it needs no change or a signed consent names the plan."""
+    resumes: Resumption | None = None
+    """Set for an object that continues an earlier one, until the device has its spec.
+
+    `Record`: it is judged from the commit that the device had. `Owner`: it also owns what the earlier object owned.
+    """
 
     def permits_write(self, generation: int) -> bool:
         """Return True if the worker may write `generation` to the device."""
@@ -503,6 +509,8 @@ class IOSXEConfigStatus(Model):
     held_repair: Generation | None = None
     """Set while this generation is held, and the worker asks for a slot to repair drift from the spec before it."""
     undo: Annotated[UndoStatus, ATOMIC] | None = None
+    inherited: bool | None = None
+    """The worker has taken over what an earlier object owned, or has found that this is lost. See `grant.resumes`."""
     ownership: Annotated[str, Field(max_length=MAX_OWNERSHIP_LENGTH)] | None = None
     """The leaves and list entries that this object owns on the device, encoded by the worker."""
     attempt: Annotated[str, Field(max_length=MAX_ATTEMPT_LENGTH)] | None = None

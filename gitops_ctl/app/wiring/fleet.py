@@ -12,6 +12,7 @@ from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.devices.config.controller import ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforcement
+from gitops_ctl.devices.config.earlier_objects import EarlierObjects
 from gitops_ctl.devices.config.outages.guard import OutageGuard
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.controller import ManagedTopologyController
@@ -139,10 +140,12 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         list_deleted_values=partial(_list_deleted_keys, shared),
         read_outage_holds=guard.read_holds,
         get_expected_routes=guard.get_expected_routes,
+        earlier_objects=EarlierObjects(shared.reader.open_store, shared.reader.documents),
         inventory=TopologyInventory(topology.caches, topology.options),
         emit=shared.build_emitter("Grant"),
         require_crd=lambda kind: require_crd(shared.client, CONFIG_MODELS[kind]),
         namespace=shared.namespace,
+        system_namespace=topology.options.namespace,
     )
     controller = ConfigController(deps, timing=topology.timing)
     # With shards, `topology` asks before this controller has started.

@@ -261,7 +261,7 @@ _ANNOTATION_CONSENTS: Final = (
     _AnnotationConsent(
         "after-restore",
         ANNOTATION_ALLOW_HALTED_CHANGE,
-        help=f"Consent to the first write after a backup was restored.{_PLAN_DIGEST}",
+        help=f"Consent to the first write after a restore, or in a rebuilt cluster.{_PLAN_DIGEST}",
         meaning="This consents to the plan {value} of {id}, "
         "which may repeat what was written after the backup was made.",
         subject="plan",

@@ -24,13 +24,14 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus, is_undoing
+from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, read_hostname
@@ -122,6 +123,8 @@ def _read_spec(config: IOSXEConfig) -> ConfigState:
         hostname=read_hostname(inline),
         group=parse_or_none(ChangeGroup, get_json(checks.group)),
         is_checked=is_undoing(checks.mode),
+        former_name=get_str(get_json(config), "metadata", "annotations", ANNOTATION_TAKES_OVER).partition("/")[0],
+        replacement=spec.device_ref.replacement or 0,
     )
 
 
@@ -149,13 +152,22 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     if config.spec.checks and config.spec.checks.mode == "undo-fleet" and not state.group:
         changed_at = _find_change_time(writes, generation)
 
+    grant = parse_or_none(Grant, get_json(status.grant))
+    outcome = _read_outcome(status, writes, generation)
+    is_settled = outcome is not None and outcome.result in ("Applied", "Unchanged")
+    resumes = grant.resumes if grant is not None and not is_settled else None
+    if resumes == "Owner" and not status.inherited:
+        plan = None  # it lacks the removals of what the earlier object owned
+
     # The status lags behind the spec. A plan or an undo of an earlier generation must not decide this one's grant.
     return replace(
         state,
         plan=plan if plan is not None and plan.generation == generation else None,
         undo=undo if undo is not None and undo.generation == generation else None,
-        outcome=_read_outcome(status, writes, generation),
-        grant=parse_or_none(Grant, get_json(status.grant)),
+        outcome=outcome,
+        grant=grant,
+        resumes=resumes,
+        has_inherited=bool(status.inherited),
         failed_write=failed_write,
         failed_commits=frozenset(write.commit or "" for write in failures),
         changed_at=changed_at,

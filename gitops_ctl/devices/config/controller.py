@@ -174,11 +174,11 @@ class ConfigController(ManagedController):
     def _on_config_change(self, change: CacheChange[CachedConfig]) -> None:
         """Enqueue a reconcile of the fleet if a cached configuration has changed.
 
-        If the object was deleted or replaced, first pass its last state to the reconciler, which remembers a failure.
+        If the object was deleted or replaced, first pass its last state to the reconciler, which keeps its record.
         """
         old, new = change.values
         if old is not None and (new is None or new.marked.uid != old.marked.uid):
-            self._reconciler.note_deletion(old.state)
+            self._reconciler.records.note_deletion(old.state)
         if old == new:
             return
 
@@ -193,7 +193,7 @@ class ConfigController(ManagedController):
         self._enqueue()
 
     def _enqueue(self, *, is_routine: bool = False) -> None:
-        if not self.informer.cache:
+        if not self.informer.cache and self._reconciler.records.is_empty:
             return
 
         delay_s = len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT

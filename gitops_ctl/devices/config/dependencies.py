@@ -6,9 +6,11 @@ from typing import NamedTuple, Protocol, TypeAlias
 
 from gitops_ctl.api.cisco.iosxe_config_status import CommitResult
 from gitops_ctl.api.cisco.network_checks import ExpectedRoute
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.model import DeviceState, OutageHold
+from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig, DeviceState, OutageHold
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.records import RecordGap
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
@@ -36,6 +38,18 @@ AddVerdict: TypeAlias = Callable[[str, NamespacedName, str, JsonObject], JsonObj
 
 ReadOutageHolds: TypeAlias = Callable[[FleetState, str], Awaitable[Mapping[NamespacedName, OutageHold]]]
 """`OutageGuard.read_holds`. It reads data with the drivers, which a controller does not import."""
+
+
+class EarlierObjectReader(Protocol):
+    """`earlier_objects.EarlierObjects`, which reads data with the drivers too."""
+
+    def find_version(self, revision: AcceptedRevision, like: ConfigVersion, earlier: str) -> ConfigVersion | None: ...
+
+    def may_have_existed(self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig) -> bool: ...
+
+    def list_changes(
+        self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig
+    ) -> ChangesSinceRecord: ...
 
 
 class DeviceInventory(Protocol):
@@ -70,6 +84,7 @@ class ConfigDependencies:
         get_expected_routes: `OutageGuard.get_expected_routes`.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
+        system_namespace: the manager's own, which has the records of the devices.
     """
 
     client: KubeClient
@@ -80,8 +95,10 @@ class ConfigDependencies:
     find_network_edit: Callable[[AcceptedRevision, str, Collection[str]], str]
     list_deleted_values: ListDeletedValues
     read_outage_holds: ReadOutageHolds
+    earlier_objects: EarlierObjectReader
     inventory: DeviceInventory
     emit: Emit
     require_crd: Callable[[str], Awaitable[None]]
     get_expected_routes: Callable[[], Mapping[NamespacedName, tuple[ExpectedRoute, ...]]] = dict
     namespace: str = ""
+    system_namespace: str = SYSTEM_NAMESPACE

@@ -17,6 +17,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     GrantState,
     Outcome,
     PublishedPlan,
+    Resumption,
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
@@ -26,6 +27,7 @@ from gitops_ctl.core import canonical
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER, Driver, find_driver
 from gitops_ctl.devices.model.interfaces import is_management_port
@@ -87,6 +89,12 @@ class ConfigState:
         wants_slot: the worker is waiting for a slot, or is about to use one.
         wants_held_repair: the worker asks for a slot to repair drift, while this generation is held.
         is_checked_since_grant: the grant's reason is `NotStarted`, and the worker has read the device since.
+        former_name: the name of the object before `device rename`, or "".
+        replacement: how often its chassis was replaced.
+        resumes: `grant.resumes`, until the device has had a spec of this object.
+        has_inherited: the worker has looked for what the earlier object owned.
+        is_base_unknown: an earlier object may have written another commit than `base_commit`.
+        left_values: the keys that Git has removed since that commit, and that no plan shows because nothing owns them.
     """
 
     key: NamespacedName
@@ -122,6 +130,12 @@ class ConfigState:
     wants_slot: bool = False
     wants_held_repair: bool = False
     is_checked_since_grant: bool = False
+    former_name: str = ""
+    replacement: int = 0
+    resumes: Resumption | None = None
+    has_inherited: bool = False
+    is_base_unknown: bool = False
+    left_values: tuple[str, ...] = ()
 
     @property
     def current_grant(self) -> Grant | None:
@@ -136,7 +150,12 @@ class ConfigState:
     @property
     def is_in_sync(self) -> bool:
         """True if the worker has found that the device has the current generation, written or not."""
-        return self.plan is not None and self.plan.counts.total == 0
+        return self.plan is not None and self.plan.counts.total == 0 and not self.left_values
+
+    @property
+    def has_lost_ownership(self) -> bool:
+        """True if an earlier object has written the device, and the worker has no copy of its status."""
+        return self.resumes == "Owner" and self.has_inherited and not self.applied_commit
 
     @property
     def new_secrets(self) -> tuple[str, ...]:
@@ -210,6 +229,21 @@ class ConfigState:
     def has_failed(self) -> bool:
         """True if the current generation failed or rolled back."""
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
+
+
+class AbsentConfig(NamedTuple):
+    """A configuration that Git declares, and whose object its Sync has yet to create again. Its device has `base`."""
+
+    source: NamespacedName
+    version: ConfigVersion
+    base: str
+
+
+class ChangesSinceRecord(NamedTuple):
+    """`ConfigState.is_base_unknown` and `left_values`, as Git tells them."""
+
+    is_base_unknown: bool = False
+    removed: tuple[str, ...] = ()
 
 
 class SeenCommit(NamedTuple):

@@ -12,24 +12,23 @@ from typing import Final
 
 import structlog
 
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
+from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
 from gitops_ctl.core.errors import Conflict, Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import AddVerdict, ConfigDependencies
 from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, SLOT_REASONS, GrantReason
-from gitops_ctl.devices.config.model import ConfigState, DeviceState
+from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.objects import OVERDUE_AFTER_S, view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
-from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
 from gitops_ctl.devices.config.plan.records import list_ended_holds, list_last_changes
 from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
+from gitops_ctl.devices.config.record_keeper import RecordKeeper
 from gitops_ctl.devices.config.revert import RevertProposer
 from gitops_ctl.devices.config.wait_reasons import needs_attention
 from gitops_ctl.devices.config.windows import WindowReader
@@ -68,13 +67,13 @@ class GrantReconciler:
         self._seen_plans = SeenPlans()
         self._windows = WindowReader(deps.client)
         self._reverts = RevertProposer(deps)
+        self.records = RecordKeeper(deps)
 
         self._checked_kinds: set[str] = set()
         self._authorized_at_s = 0.0
         self._has_denials = False
         self._has_new_revision = False
         self._writing_since_s: dict[NamespacedName, float] = {}
-        self._deleted: set[Halt] = set()
 
         self.add_verdict: AddVerdict = lambda _kind, _key, _version, patch: patch
         """Adds to the patch of a grant the verdict that follows from it, which saves a write."""
@@ -94,14 +93,9 @@ class GrantReconciler:
         self._windows.invalidate()
         self._has_new_revision = True
 
-    def note_deletion(self, config: ConfigState) -> None:
-        """Remember the failed write of a deleted configuration, so that it still halts the others of its commit."""
-        if (halt := build_deletion_halt(config, to_rfc3339(self._deps.client.clock.wall()))) is not None:
-            self._deleted.add(halt)
-
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Update `status.grant` of all configurations. Return the seconds until the next run, or None without any."""
-        if not self._informer.cache:
+        if not self._informer.cache and self.records.is_empty:
             return None
         try:
             return await self._update_grants(key)
@@ -119,6 +113,7 @@ class GrantReconciler:
         if not self._informer.usable or not self._deps.inventory.is_synced:
             return _UNSYNCED_RETRY_S
         await self._require_crds()
+        await self.records.load()
         now_s = self._deps.client.clock.boot_s()
         if self._has_unseen_writes(key, now_s):
             return _RETRY_S
@@ -148,10 +143,12 @@ class GrantReconciler:
             if not await self._write_grants(key, part, entries, git_epoch):
                 return _RETRY_S
 
+        # Remember what each device has, in case its object is deleted.
+        await self.records.store(fleet, is_busy=self._notices.until_s is not None)
+
         # Propose to revert each commit that has broken the network.
         await self._reverts.reconcile({name: entry.value for name, entry in entries.items()})
 
-        self._forget_deleted_failures(fleet)
         return self._compute_delay_s(fleet, now_s)
 
     async def _require_crds(self) -> None:
@@ -172,13 +169,6 @@ class GrantReconciler:
         if now_s - self._authorized_at_s >= max_age_s:
             self.authorizer.invalidate()
             self._authorized_at_s = now_s
-
-    def _forget_deleted_failures(self, fleet: FleetState) -> None:
-        """Forget the halt of a deleted object once all grants of its commit were planned, and so have stored it."""
-        unread = {
-            config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
-        }
-        self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
 
     def _compute_delay_s(self, fleet: FleetState, now_s: float) -> float:
         """Return the time until the next reconcile. It is short while a grant can change without an event."""
@@ -206,12 +196,12 @@ class GrantReconciler:
 
     async def _read_fleet(self, entries: _Entries, now_s: float) -> FleetState:
         """Collect the planner's inputs: the objects, their declarations in Git, the devices and the Syncs."""
-        configs = {key: entry.value for key, entry in entries.items()}
+        # Before any await, so that the deletions match `entries`.
+        configs = self.records.resume({key: entry.value for key, entry in entries.items()})
         since = self._writing_since_s
         self._writing_since_s = {
             key: since.get(key, now_s) for key, config in configs.items() if config.state.is_changing
         }
-        deleted = tuple(self._deleted)  # before any await, so that it matches `entries`
 
         declarations = await self.authorizer.read_declarations(configs)
         devices = await self._read_devices()
@@ -222,7 +212,6 @@ class GrantReconciler:
 
         fleet = FleetState(
             disruptive_commits=self._seen_plans.disruptive_commits,
-            deleted=deleted,
             configs=states,
             declarations=declarations,
             devices=devices,
@@ -233,6 +222,7 @@ class GrantReconciler:
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
         )
+        fleet = await self.records.complete(fleet)
         outages = await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph())
         fleet = replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
         return replace(fleet, network_edits=await self._read_network_edits(fleet))

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
 from gitops_ctl import __version__
-from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER, WORKER_KEY_SECRET
+from gitops_ctl.api.names import DEVICE_RECORDS, MOVED_HOLDER, RESTORE_HOLDER, WORKER_KEY_SECRET
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import get_namespace
@@ -27,8 +27,8 @@ from gitops_ctl.workflows.backup.model import (
 
 _GENERATED_TYPES: Final = ("kubernetes.io/service-account-token", "helm.sh/release.v1")
 _GENERATED_NAMES: Final = (("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default"))
-_OF_THE_SITE: Final = (WORKER_KEY_SECRET, "gitops-ctl-tenant")
-"""Objects of the chart that a new installation lacks, or has without their content."""
+_OF_THE_SITE: Final = (WORKER_KEY_SECRET, DEVICE_RECORDS, "gitops-ctl-tenant")
+"""Objects of the chart or the manager that a new installation lacks, or has without their content."""
 
 
 async def collect_backup(client: KubeClient, *, server: str) -> Backup:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from gitops_ctl.api.names import DEVICE_RECORDS
 from tests.support.api.device_operations import an_operation
 from tests.support.devices.config.configs import a_config, a_plan
 from tests.support.devices.upgrades.admission_policies import open_policy_harness
@@ -100,3 +101,13 @@ def test_a_diagnostic_command_names_the_authenticated_user_and_only_the_worker_r
     }
     assert answers == {"admin": 403, "manager": 403, "unbound worker": 403, "network worker": 200}
     assert harness["network worker"].delete(f"{path}/check").status == 200
+
+
+def test_only_the_manager_writes_the_records_of_the_devices_and_no_other_config_map(harness):
+    def apply(role, name):
+        body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"campus": "1:"}}
+        return harness[role].apply(f"/api/v1/namespaces/{harness.namespace}/configmaps/{name}", body)
+
+    assert [apply("manager", name).status for name in (DEVICE_RECORDS, "other")] in ([200, 403], [201, 403])
+    refused = apply("admin", DEVICE_RECORDS)
+    assert (refused.status, "gitops-ctl-status-writers" in refused.message) == (403, True)

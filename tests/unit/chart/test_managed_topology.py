@@ -113,6 +113,8 @@ def test_the_rights_are_those_that_the_room_uses_and_no_others() -> None:
 
     # Leaves are read only while somebody asks for maintenance; tests/simulation/test_managed_topology.py does.
     uses |= {("", "ops.cisco.vk", "iosxesoftwareupgrades", "get"), (NAMESPACE, "", "secrets", "get")}
+    # For the records of the devices; tests/cluster/devices/test_config_grants.py needs it.
+    uses |= {("gitops-ctl-system", "", "configmaps", "create")}
     # Passed on to the node worker; tests/cluster/devices/test_app_hosting.py needs it.
     uses |= {(NAMESPACE, "cisco.vk", "nodes", "host")}
     # Made by the node plane before, a heartbeat Lease is bound to its device.

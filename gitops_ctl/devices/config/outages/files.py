@@ -19,7 +19,14 @@ from gitops_ctl.devices.config.declared_cables import read_graph_text, read_iden
 from gitops_ctl.devices.config.declared_facts import read_declared_facts
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.outages.consent import is_guarded
-from gitops_ctl.devices.config.outages.versions import CommitEdit, ConfigVersion, ConfigWrite, SpecEdit, SwitchVersions
+from gitops_ctl.devices.config.outages.versions import (
+    CommitEdit,
+    ConfigVersion,
+    ConfigWrite,
+    SpecEdit,
+    SwitchVersions,
+    WriteStage,
+)
 from gitops_ctl.devices.consequences.facts import NO_FACTS, HiddenFacts, add_facts
 from gitops_ctl.devices.consequences.switch import Switch, may_worsen
 from gitops_ctl.documents.files.selection import is_document_name
@@ -187,6 +194,47 @@ class NetworkFiles(SwitchVersions):
         present = self.find_version(base, edit.new, tree=self.find_tree(commit))
         return present is None or self.may_worsen(ConfigWrite(present, edit.new))
 
+    def list_stages(self, writes: Sequence[ConfigWrite], commit: str) -> list[WriteStage]:
+        # Go back along the first parents. A write is left behind once the commit has what its device has.
+        pending = {write: write.new for write in writes}
+        stages = []
+        later = set()
+        for _ in range(_MAX_COMMITS_READ):
+            parents = self.store.links(commit).parents
+            if not parents or not self.store.contains(parents[0]):
+                break
+            later.add(commit)
+            steps = self._step_back(pending, parents[0], tree=self.find_tree(commit))
+            commit = parents[0]
+            if len(steps) < len(pending):  # what a device has is from a merged branch
+                break
+
+            pending = {write: step.old for write, step in steps.items() if self._differs(write.old, step.old)}
+            if not pending:
+                return stages
+
+            # A version that is only compared is never written.
+            written = {
+                write: old for write, old in pending.items() if self.compare(write._replace(new=old)).is_enforced
+            }
+            if written and any(map(self.may_worsen, steps.values())):
+                stages.append(WriteStage([write._replace(old=old) for write, old in written.items()], frozenset(later)))
+        return []
+
+    def _step_back(
+        self, versions: Mapping[ConfigWrite, ConfigVersion], parent: str, *, tree: str
+    ) -> dict[ConfigWrite, ConfigWrite]:
+        """Return the edit from `parent` to each of these versions, unless it lacks the configuration."""
+        steps = {}
+        for write, version in versions.items():
+            old = version if self.has_version(parent, version) else self.find_version(parent, version, tree=tree)
+            if old is not None:
+                steps[write] = ConfigWrite(old, version)
+        return steps
+
+    def _differs(self, old: ConfigVersion, new: ConfigVersion) -> bool:
+        return self.compare(ConfigWrite(old, new)).changes_spec
+
     def list_same_change(
         self, versions: Sequence[ConfigVersion], *, commits: Iterable[str], newest: str
     ) -> Iterator[ConfigWrite]:
@@ -276,7 +324,15 @@ class NetworkFiles(SwitchVersions):
             get_str(self.read_object(like), "metadata", "annotations", ANNOTATION_TAKES_OVER) if like.blob else ""
         )
         former = annotation.partition("/")[0]
-        return self._find_named(commit, like._replace(name=former, blob=""), tree) if former else None
+        if not former:
+            return None
+
+        # `device rename` gives the CiscoDevice the new name too.
+        renamed = like._replace(name=former, blob="")
+        found = self._find_named(commit, renamed, tree) or self._find_named(
+            commit, renamed._replace(device=former), tree
+        )
+        return found and found._replace(device=like.device)
 
     def _find_named(self, commit: str, like: ConfigVersion, tree: str) -> ConfigVersion | None:
         try:

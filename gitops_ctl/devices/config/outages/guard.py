@@ -16,15 +16,23 @@ from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.model import OUTAGE, ConfigState, DeclaredConfig, OutageHold, WriteWindow
+from gitops_ctl.devices.config.model import OUTAGE, AbsentConfig, ConfigState, DeclaredConfig, OutageHold, WriteWindow
+from gitops_ctl.devices.config.outages.begun import (
+    Members,
+    hold_until_planned,
+    hold_until_written,
+    list_finishing,
+    list_written,
+    name_written,
+)
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_consent
 from gitops_ctl.devices.config.outages.expected_routes import list_expected_routes
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
 from gitops_ctl.devices.config.outages.text import describe_commit, describe_obstacle, describe_outages
-from gitops_ctl.devices.config.outages.versions import ConfigVersion
-from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
+from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
+from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait, plan_order
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -36,7 +44,10 @@ log = structlog.get_logger(__name__)
 
 
 class _BehindConfig(NamedTuple):
-    """A configuration whose device may not have the spec in Git. `commit` introduced that spec."""
+    """A configuration whose device may not have the spec in Git. `commit` introduced that spec.
+
+    `writing` is the commit of an earlier spec that is being written to the device.
+    """
 
     version: ConfigVersion
     status: SwitchStatus
@@ -44,6 +55,7 @@ class _BehindConfig(NamedTuple):
     is_enforced: bool
     has_window_consent: bool
     void_reason: str
+    writing: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +88,7 @@ class _Memory:
     holds: Mapping[str, OutageHold] = field(default_factory=dict)
     mutual: Sequence[MutualWrites] = ()
     routes: Mapping[str, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
+    circles: dict[frozenset[tuple[ConfigVersion, str]], list[Sequence[str]]] = field(default_factory=dict)
     cache: FileCache = field(default_factory=FileCache)
 
 
@@ -118,22 +131,15 @@ class OutageGuard:
             if revision is None or not any(declared.holds_outages for _, declared in behind):
                 continue
 
-            inputs = _Inputs(
-                commit=revision.commit,
-                versions=frozenset(_get_version(*member) for member in members),
-                consenting=frozenset(_get_version(config, own) for config, own in members if own.has_outage_consent),
-                behind=frozenset(_describe_behind(fleet, *member) for member in behind),
-                samples={
-                    key.name: item.sample.drop_stale(fleet.now)
-                    for key, item in fleet.devices.items()
-                    if key.namespace == namespace
-                },
-                graph=graph,
-            )
+            inputs = _collect_inputs(fleet, revision, namespace, members, behind=behind, graph=graph)
             memory = self._memories[source, namespace]
             await self._answer(memory, inputs, revision)
             held = {**dict(hold_until_planned(memory.mutual, behind)), **memory.holds}
-            held |= dict(hold_until_written(memory.holds, behind))
+            if memory.holds:
+                held |= dict(name_written(memory.holds, members))
+                held |= dict(hold_until_written(memory.holds, behind))
+                finishing = list_finishing(memory.holds, members, await self._find_circles(memory, members, revision))
+                held = {name: hold for name, hold in held.items() if name not in finishing}
             holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
             self._routes |= {NamespacedName(namespace, name): own for name, own in memory.routes.items()}
         return holds
@@ -145,6 +151,27 @@ class OutageGuard:
             answer = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
             memory.holds, memory.mutual, memory.routes = answer
             memory.inputs = inputs
+            memory.circles = {}
+
+    async def _find_circles(self, memory: _Memory, members: Members, revision: AcceptedRevision) -> list[Sequence[str]]:
+        """Return the devices that relied on each other before the first writes of the commits that are held now."""
+        written = frozenset(
+            (get_version(*member), member[1].commit or "") for member in list_written(memory.holds, members)
+        )
+        if written and written not in memory.circles:
+            memory.circles[written] = await asyncio.to_thread(self._judge_order, memory, dict(written), revision)
+        return memory.circles.get(written, [])
+
+    def _judge_order(
+        self, memory: _Memory, written: Mapping[ConfigVersion, str], revision: AcceptedRevision
+    ) -> list[Sequence[str]]:
+        assert memory.inputs is not None
+        with self._open_store(revision) as store:
+            question = _build_question(memory.inputs, revision, store)
+            earlier = {item.name: SwitchStatus(store.links(commit).parents[0]) for item, commit in written.items()}
+            question = replace(question, statuses={**question.statuses, **earlier}, with_risks=False)
+            due = judge_network(NetworkFiles(store, self._documents, memory.cache), question).due
+            return [circle.devices for circle in plan_order(due, held=()).mutual] if due else []
 
     def _judge(
         self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision
@@ -152,19 +179,10 @@ class OutageGuard:
         behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
             files = NetworkFiles(store, self._documents, cache)
-            question = NetworkQuestion(
-                commit=revision.commit,
-                versions=sorted(inputs.versions),
-                statuses={item.version.name: item.status for item in inputs.behind},
-                is_signed=lambda version, _consent: version in inputs.consenting,
-                # The clone ends at the trust root, which can be moved.
-                choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
-                ignores_window=lambda version: behind[version].has_window_consent,
-                read_cabling=inputs.build_cabling,
-                with_risks=True,
-            )
+            question = _build_question(inputs, revision, store)
             judgement = judge_network(files, question)
-            holds = dict(_list_holds(judgement, question, behind, store))
+            holds = dict(_list_overtaking(files, inputs))
+            holds |= dict(_list_holds(judgement, question, behind, store))
             routes = list_expected_routes(judgement)
 
         for version in judgement.unjudged:
@@ -173,46 +191,65 @@ class OutageGuard:
         return holds, judgement.order.mutual, routes
 
 
+def _collect_inputs(
+    fleet: FleetState, revision: AcceptedRevision, namespace: str, members: Members, *, behind: Members, graph: str
+) -> _Inputs:
+    # A switch is part of the network also while its object is missing.
+    absent = [
+        item for key, item in fleet.absent.items() if (item.source, key.namespace) == (revision.source, namespace)
+    ]
+    devices = ((key.name, device) for key, device in fleet.devices.items() if key.namespace == namespace)
+    return _Inputs(
+        commit=revision.commit,
+        versions=frozenset((*(get_version(*member) for member in members), *(item.version for item in absent))),
+        consenting=frozenset(get_version(config, own) for config, own in members if own.has_outage_consent),
+        behind=frozenset((*(_describe_behind(fleet, *member) for member in behind), *map(_describe_absent, absent))),
+        samples={name: device.sample.drop_stale(fleet.now) for name, device in devices},
+        graph=graph,
+    )
+
+
+def _build_question(inputs: _Inputs, revision: AcceptedRevision, store: ObjectStore) -> NetworkQuestion:
+    ignoring = {item.version for item in inputs.behind if item.has_window_consent}
+    return NetworkQuestion(
+        commit=revision.commit,
+        versions=sorted(inputs.versions),
+        statuses={item.version.name: item.status for item in inputs.behind},
+        is_signed=lambda version, _consent: version in inputs.consenting,
+        # The clone ends at the trust root, which can be moved.
+        choose_base=lambda base: base if store.contains(base) else revision.provenance.root or base,
+        ignores_window=ignoring.__contains__,
+        read_cabling=inputs.build_cabling,
+        with_risks=True,
+    )
+
+
+def _list_overtaking(files: NetworkFiles, inputs: _Inputs) -> Iterator[tuple[str, OutageHold]]:
+    """Yield the configurations of a commit that takes back a part of a write under way. They wait for its result."""
+    writing: dict[str, list[str]] = defaultdict(list)
+    for item in inputs.behind:
+        sent = (
+            files.find_version(item.writing, item.version, tree=files.find_tree(inputs.commit))
+            if item.writing
+            else None
+        )
+        if sent is not None and files.may_worsen(ConfigWrite(sent, item.version)):
+            writing[item.commit].append(item.version.device)
+
+    for item in inputs.behind:
+        if devices := writing.get(item.commit):
+            message = f"waiting for the end of the write of an earlier commit to {format_list(sort_names(devices))}"
+            yield item.version.name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
+
+
 def _may_lack_spec(config: ConfigState, declared: DeclaredConfig) -> bool:
     """Return False if the device has had the spec in Git, as one that only needs a repair has."""
     has_spec = not declared.is_outdated and (config.is_settled or config.is_in_sync)
     return not has_spec and bool(config.base_commit)
 
 
-def hold_until_planned(
-    mutual: Sequence[MutualWrites], behind: Sequence[tuple[ConfigState, DeclaredConfig]]
-) -> Iterator[tuple[str, OutageHold]]:
-    """Yield the configurations that rely on each other, while one of them has no plan. That may show an obstacle."""
-    for circle in mutual:
-        members = [(config, declared) for config, declared in behind if declared.device in circle.devices]
-        unplanned = {declared.device for config, declared in members if declared.is_outdated or config.is_unplanned}
-        for config, declared in members:
-            if others := sort_names(unplanned - {declared.device}):
-                message = f"waiting for the plan of {format_list(others)}, because the writes rely on each other"
-                yield config.key.name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
-
-
-def hold_until_written(
-    holds: Mapping[str, OutageHold], behind: Sequence[tuple[ConfigState, DeclaredConfig]]
-) -> Iterator[tuple[str, OutageHold]]:
-    """Yield the configurations whose commit became held during a write of it. They wait, but ask for no consent yet.
-
-    That write may itself have silenced a switch and so raised a doubt, which its rollback settles.
-    """
-    writing: dict[str, set[str]] = defaultdict(set)
-    for config, declared in behind:
-        is_under_way = config.is_changing and config.is_granted and not declared.is_outdated
-        if is_under_way and (hold := holds.get(config.key.name)):
-            for commit in hold.commits:
-                writing[commit].add(declared.device)
-
-    for name, hold in holds.items():
-        if devices := sort_names({device for commit in hold.commits for device in writing[commit]}):
-            message = f"waiting for the end of the write of {format_list(devices)}, because the network has changed"
-            yield name, OutageHold(message, reason=GrantReason.OTHER_WRITE_FIRST)
-
-
-def _get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion:
+def get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion:
+    """Return the version of a configuration that Git declares."""
     return ConfigVersion(declared.file, declared.blob, config.key.name, declared.device)
 
 
@@ -221,14 +258,21 @@ def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredC
     status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
     if device.is_upgrading:
         status = structs.replace(status, delay="a software rollout holds it")
+    sent = config.grant.commit if config.grant and config.grant.state == "Granted" and config.is_changing else None
     return _BehindConfig(
-        version=_get_version(config, declared),
+        version=get_version(config, declared),
         status=status,
         commit=declared.commit or "",
         is_enforced=declared.drift_policy == "revert",
         has_window_consent=declared.has_window_consent,
         void_reason=declared.void_consents.get(OUTAGE, ""),
+        writing=sent if sent and sent != declared.commit else "",
     )
+
+
+def _describe_absent(absent: AbsentConfig) -> _BehindConfig:
+    status = SwitchStatus(absent.base, delay="its Sync has yet to create its object again")
+    return _BehindConfig(absent.version, status, commit="", is_enforced=False, has_window_consent=False, void_reason="")
 
 
 def _list_holds(

@@ -6,7 +6,7 @@ the place of Git objects.
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, partial
 
 from gitops_ctl.devices.config.outages.consent import (
@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.outages.consent import (
     read_terms,
     select_guarded,
 )
+from gitops_ctl.devices.config.outages.stages import LaterOutages, list_later_outages
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.config.outages.versions import CommitEdit, ConfigVersion, ConfigWrite, SwitchVersions
 from gitops_ctl.devices.config.plan.order import WriteOrder, plan_order
@@ -151,6 +152,11 @@ def judge_network(files: SwitchVersions, question: NetworkQuestion) -> NetworkJu
         consequences = find_consequences(due.before, due.after, due.cabling, declared=due.declared)
         due.known_outages[frozenset(due.after)] = [item for item in consequences if item.needs_consent]
 
+    # Each commit is also judged against what the earlier ones will write.
+    if later := list(list_later_outages(files, due, _list_versions_after(question, kept), writes, question.commit)):
+        due = _add_later_outages(due, later)
+        consequences += (outage for item in later for outage in item.outages if question.with_risks)
+
     holds = plan_holds(due)
     return NetworkJudgement(
         files=files,
@@ -164,6 +170,22 @@ def judge_network(files: SwitchVersions, question: NetworkQuestion) -> NetworkJu
         obstacles=obstacles,
         consequences=consequences,
     )
+
+
+def _add_later_outages(due: DueWrites, later: Sequence[LaterOutages]) -> DueWrites:
+    """Return the due writes with further outages. If they have no others, the commits before those are not to blame."""
+    outages = due.find_outages(due.after)
+    known = {
+        **due.known_outages,
+        frozenset(due.after): [*outages, *(found for item in later for found in item.outages)],
+    }
+    if outages:
+        return replace(due, known_outages=known)
+
+    def list_harmful_commits(device: str) -> list[str]:
+        return [commit for commit in due.list_harmful_commits(device) if commit in later[-1].commits]
+
+    return replace(due, known_outages=known, list_harmful_commits=list_harmful_commits)
 
 
 def _describe_obstacle(question: NetworkQuestion, version: ConfigVersion) -> str:
@@ -227,6 +249,12 @@ class _SpecHistory:
         return [new for old, new in present if old and not self._files.compare(ConfigWrite(old, new)).changes_spec]
 
 
+def _list_versions_after(question: NetworkQuestion, kept: Sequence[ConfigWrite]) -> list[ConfigVersion]:
+    """Return each configuration as it is after the due writes. Those that are only compared keep their old version."""
+    unwritten = {new: old for old, new in kept}
+    return [unwritten.get(item, item) for item in sorted(question.versions)]
+
+
 def _build_due_writes(
     files: SwitchVersions,
     question: NetworkQuestion,
@@ -244,10 +272,8 @@ def _build_due_writes(
     def list_edits(device: str) -> list[CommitEdit]:
         return [edit for version in by_device[device] for edit in history.list_edits(version)]
 
-    unwritten = {new: old for old, new in kept}
     compared = {new.device for _, new in kept}
-    present = (unwritten.get(item, item) for item in sorted(question.versions))
-    before, after = files.read_states(present, writes, question.commit)
+    before, after = files.read_states(_list_versions_after(question, kept), writes, question.commit)
     only_compared = (item for item in question.versions if item.device in compared)
     return DueWrites(
         before=before,

@@ -46,6 +46,13 @@ class CommitEdit(NamedTuple):
     may_worsen: bool
 
 
+class WriteStage(NamedTuple):
+    """What is left of some writes once the earlier commits are written. `later` are the commits that are left."""
+
+    writes: Sequence[ConfigWrite]
+    later: frozenset[str]
+
+
 class SwitchVersions(ABC):
     """All that the judge reads: from a repository, or from backups and their change."""
 
@@ -83,6 +90,10 @@ class SwitchVersions(ABC):
 
         Each comes with the version from before `newest`.
         """
+        return ()
+
+    def list_stages(self, writes: Sequence[ConfigWrite], commit: str) -> Iterable[WriteStage]:
+        """Return the stage before each commit of the writes that may make something worse, but for the first."""
         return ()
 
     def may_worsen(self, write: ConfigWrite) -> bool:

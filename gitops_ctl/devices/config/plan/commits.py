@@ -48,7 +48,7 @@ class FleetCommits:
         self._groups = groups
         self._commits: dict[str | None, CommitDevices] = {}
         self._sizes = Counter(declaration.commit for declaration in fleet.declarations.values())
-        self.halts = CommitHalts(configs, self._list_failures(configs))
+        self.halts = CommitHalts(configs, self._list_failures(configs), fleet.deleted)
         for config in configs:
             self._record_outcome(config)
 
@@ -122,7 +122,6 @@ class FleetCommits:
         return _find_failed_commit(config, self._fleet)
 
     def _list_failures(self, configs: Collection[ConfigState]) -> Iterator[Halt]:
-        yield from self._fleet.deleted
         for config in configs:
             if config.outcome is not None and config.has_failed and (commit := self._find_outcome_commit(config)):
                 yield build_halt(config, config.outcome, commit)

@@ -1,7 +1,7 @@
 """Finds the commits whose rollout to devices is halted by a failed write.
 
-A halt is stored in `status.grant` of every object that it stops, so it outlasts a change or the deletion of the object
-that failed. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a
+A halt is stored in `status.grant` of every object that it stops, and in their records, so it outlasts a change or the
+deletion of any of them. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a
 consent let through. A write that was already running when the failure came has no such grant, so its success ends
 nothing. A halt whose change broke the network takes precedence over the other halts of its commit, and the retry of one
 of those does not end it.
@@ -44,18 +44,38 @@ def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
     """Return the halt for the commit of a deleted configuration whose write failed, or None if none failed.
 
     No other grant may have recorded it yet. A change that was still being written counts as failed: it may be the
-    reason why the device did not answer.
+    reason why the device did not answer. `at` is the time of the deletion, or "" for an object that still exists.
     """
     grant = config.grant
     if grant is None or grant.commit is None or config.is_settled:
         return None
     if config.outcome is not None and config.has_failed:
         return build_halt(config, config.outcome, grant.commit)
-    if not config.is_writing:
+    if not config.is_writing or not at:
         return _find_unrecorded(config)
 
     unknown = Outcome(generation=grant.generation, result="Failed", reason="DeletedDuringWrite", at=at)
     return build_halt(config, unknown, grant.commit)
+
+
+def list_known_halts(config: ConfigState, *, deleted_at: str = "") -> list[Halt]:
+    """Return the halts that would be lost with the status of a configuration: its failure, and the one that stops it."""
+    grant = config.grant
+    if grant is None:
+        return []
+
+    halts = [
+        build_deletion_halt(config, deleted_at),
+        grant.halt if grant.halt and grant.halt.secret else _get_held(config),
+    ]
+
+    write = config.failed_write
+    for item in config.secret_values:
+        if item.failed and write is not None and write.commit:
+            halts.append(
+                build_halt(config, write, write.commit).model_copy(update={"secret": item.identify(item.failed)})
+            )
+    return list(dict.fromkeys(filter(None, halts)))
 
 
 class CommitHalts:
@@ -64,9 +84,12 @@ class CommitHalts:
     Of several failures, one that broke the network counts first, and then the newest.
     """
 
-    def __init__(self, configs: Collection[ConfigState], failures: Iterable[Halt]) -> None:
-        """Combine the halts in the stored grants with `failures`, which are those that the objects report now."""
-        held = [halt for config in configs if (halt := _get_held(config)) is not None]
+    def __init__(
+        self, configs: Collection[ConfigState], failures: Iterable[Halt], recorded: Iterable[Halt] = ()
+    ) -> None:
+        """Combine the halts in the stored grants and the `recorded` ones with the `failures` that objects report now."""
+        held = [halt for halt in recorded if not halt.secret]
+        held += [halt for config in configs if (halt := _get_held(config)) is not None]
         ended = [halt for config in configs if (halt := _get_ended(config)) is not None]
         unrecorded = [halt for config in configs if (halt := _find_unrecorded(config)) is not None]
         last_ended = {halt.commit: halt for halt in sorted(ended, key=_order_by_time)}

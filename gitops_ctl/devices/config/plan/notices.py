@@ -153,4 +153,5 @@ def _is_notice(config: ConfigState, grant: Grant) -> bool:
 
 def _get_terms(grant: Grant) -> tuple[object, ...]:
     """Return the fields of a grant whose change must be written at once, such as its consents, Secrets and halt."""
-    return grant.consents, grant.secrets, grant.allow_unconfirmed_writes, grant.sibling_keys, grant.halt, grant.restore
+    holds = (grant.halt, grant.restore, grant.resumes)
+    return grant.consents, grant.secrets, grant.allow_unconfirmed_writes, grant.sibling_keys, holds

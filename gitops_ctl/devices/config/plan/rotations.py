@@ -44,12 +44,15 @@ class FleetRotations:
         self._users: dict[tuple[str, str], list[ConfigState]] = defaultdict(list)
         self._best_canaries: dict[tuple[str, str], ConfigState | None] = {}
         self._halted: dict[NamespacedName, Halt] = {}
-        self._configs = [config for config in configs if config.new_secrets]
+        self._configs = [config for config in configs if _list_unsent(config)]
         if self._configs:
             existing = {str(config.key) for config in configs}
             for config in configs:
                 self._record_values(config)
                 self._record_halts(config, existing)
+            for halt in fleet.deleted:
+                if halt.secret:
+                    self._rotations[halt.config.partition("/")[0], halt.secret].failures.setdefault(halt.config, halt)
 
     def decide(self, decided: Decisions) -> dict[NamespacedName, GrantDecision]:
         """Return the decisions for the devices that a failed value halts. They replace those that permit a write."""
@@ -73,7 +76,7 @@ class FleetRotations:
         A device on which the value has failed may try again. A consent lets another go on, and its success ends the halt.
         """
         declarations = self._fleet.declarations
-        for value in config.new_secrets:
+        for value in _list_unsent(config):
             rotation = self._get(config, value)
             if not rotation.failures or str(config.key) in rotation.failures:
                 continue
@@ -154,6 +157,13 @@ class FleetRotations:
             self._best_canaries[namespace, value] = min(unaware, key=slots.rank, default=None)
         best = self._best_canaries[namespace, value]
         return best is not None and slots.rank(best) < slots.rank(config)
+
+
+def _list_unsent(config: ConfigState) -> tuple[str, ...]:
+    """Return the values that a halt keeps from a device. Without the earlier status, each may be a new one."""
+    if config.has_lost_ownership and not config.is_in_sync:
+        return tuple(item.identify(item.stored) for item in config.secret_values if item.stored)
+    return config.new_secrets
 
 
 def _list_untried(config: ConfigState) -> list[str]:

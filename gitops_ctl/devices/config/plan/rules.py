@@ -171,13 +171,13 @@ class GrantRules:
         """Return True if a configuration may have a write slot before its worker has published a plan.
 
         That needs a fleet policy and a commit of more than LARGE_CHANGE objects. It excludes a member of a group, a
-        device in an upgrade, and an object held after a restore. The slot is offered only as the first grant of a
+        device in an upgrade, and an object that is resumed or held after a restore. The slot is offered only as the first grant of a
         generation, and expires after UNPLANNED_TIMEOUT.
         """
         if self._fleet.policy is None or config.group is not None or not self._commits.is_large(declaration.commit):
             return False
         device = self._fleet.get_device(config)
-        if device.is_upgrading or decide_restore_state(config, declaration) == "Held":
+        if device.is_upgrading or config.resumes or decide_restore_state(config, declaration) == "Held":
             return False
 
         grant = config.current_grant

@@ -11,6 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import BUSY_REASONS, GrantReason
 from gitops_ctl.devices.config.model import (
+    AbsentConfig,
     ConfigState,
     DeclaredConfig,
     DeviceState,
@@ -42,7 +43,8 @@ class FleetState:
     Attributes:
         declarations: what Git declares, by object. One without an entry keeps its grant: its source is not read yet.
         overdue: objects whose write has been in progress for too long.
-        deleted: the halts of objects that were deleted since the grants were last written.
+        deleted: the halts that only the records of deleted objects have.
+        absent: the configurations that count for outages although they have no declared object.
         windows: by object. One without an entry may be written at any time.
         paces: by object, if its Sync sets `devicesAtOnce`.
         has_default_policy: no administrator has written the fleet policy, so `devicesAtOnce` replaces its limits.
@@ -59,6 +61,7 @@ class FleetState:
     now: datetime
     overdue: Collection[NamespacedName] = ()
     deleted: Collection[Halt] = ()
+    absent: Mapping[NamespacedName, AbsentConfig] = field(default_factory=dict)
     windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
     paces: Mapping[NamespacedName, Pace] = field(default_factory=dict)
     has_default_policy: bool = False

@@ -78,6 +78,7 @@ class GrantBuilder:
             not_after=self._find_window_end(config, decision),
             halt=halt,
             restore=decide_restore_state(config, declaration),
+            resumes=config.resumes,
         )
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:

@@ -169,6 +169,8 @@ class ConfigReconciler:
         self._delays.note_routine(store.key, latest_s=schedule.due_s + delay_s)
 
     def _copy_ownership(self, store: ConfigStore) -> None:
+        if store.must_inherit:
+            return
         context = self._find_context(store)
         if context and context.device and (chassis := get_str(context.device.spec, "physicalIdentity")):
             self._deps.takeovers.keep_copy(store.key.name, store.uid, store.status, chassis=chassis)
@@ -219,6 +221,10 @@ async def _keeps_waiting(store: ConfigStore, schedule: ConfigSchedule) -> bool:
 
     One that is waiting for a grant gets the reason of the newest grant written into its status.
     """
+    if store.must_inherit:
+        schedule.unusable_secrets = None
+        return False
+
     grant = store.status.grant
     if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):
         schedule.unusable_secrets = None

@@ -137,6 +137,12 @@ class ConfigStore:
         return self._metadata.generation == self.generation
 
     @property
+    def must_inherit(self) -> bool:
+        """True if the manager says that an earlier object has written the device, and its copy was not looked for."""
+        grant = self.status.grant
+        return grant is not None and grant.resumes == "Owner" and not self.status.inherited
+
+    @property
     def stored_attempt(self) -> str:
         return self._stored.attempt or ""
 
@@ -163,9 +169,9 @@ class ConfigStore:
             return self._take_grant(await self._reader.fetch(self.key))
 
     async def inherit_former_ownership(self) -> None:
-        """Copy the ownership and known secrets of a renamed device's former configuration; raises ConfigBlocked.
+        """Copy the ownership and known secrets of the device's former configuration; raises ConfigBlocked.
 
-        It does so only if an annotation names that object, and before this one has ever been compared with the device.
+        After a rename an annotation names that object, which counts only until this one is compared with the device.
         """
         name, _, uid = self._metadata.annotations.get(ANNOTATION_TAKES_OVER, "").partition("/")
         if is_subdomain(name) and uid and self.status.last_device_check is None and not self.status.ownership:
@@ -177,6 +183,12 @@ class ConfigStore:
             if status.ownership:
                 deps.takeovers.remove_copy(name, uid)
             await deps.remember_secrets(device, await deps.remember_secrets(name, ()))
+
+        if self.must_inherit:
+            takeovers = self._deps.takeovers
+            await self.update(
+                await takeovers.resume_status(self._client, self.key, self.status, device=self.spec.device_ref.name)
+            )
 
     async def fetch_hold(self) -> WriteHold | None:
         """Return the pause or the suspended Sync that stops writes to the device, or None; raises GitopsError."""

@@ -1,4 +1,4 @@
-"""Lets the configuration of a renamed device inherit the ownership and CLI state of its former object.
+"""Lets a configuration inherit the ownership and CLI state of its former object, after a rename or a deletion.
 
 A new name is a new object, and only a worker may write the status. Without that state, the worker would forget the
 values that Git has replaced, and would send each secret and CLI block again.
@@ -6,6 +6,9 @@ values that Git has replaced, and would send each secret and CLI block again.
 The Sync creates the new object and then deletes the former one, so the worker may find it gone. The deletion is in the
 foreground, which makes the watch deliver the object once more. `Takeovers` keeps that last status for a while.
 A worker that is down misses that event, so it also keeps a copy of each record on its volume.
+
+An object that was deleted and created again gets that copy if the manager says that it resumes the former one. Only the
+manager knows that the device was neither retired nor replaced meanwhile.
 """
 
 from pathlib import Path
@@ -57,13 +60,20 @@ class Takeovers:
     def __init__(self, directory: Path) -> None:
         self._deleted: LruCache[str, JsonObject] = LruCache(_KEPT_BYTES)
         self._directory = directory
-        self._copied: dict[str, int] = {}
+        self._copied: dict[str, tuple[str, int]] = {}
 
     def keep_copy(self, name: str, uid: str, status: IOSXEConfigStatus, *, chassis: str) -> None:
         """Copy the record of a configuration to the volume, if it has changed."""
         details = str((status.cli, status.by_hand, status.secret_values))
-        version = hash((uid, chassis, status.ownership, status.last_applied_hash, status.unsaved, details))
-        if self._copied.get(name) == version or not (status.ownership or status.cli or name in self._copied):
+        applied = (status.last_applied_hash, status.last_applied_commit)
+        version = (uid, hash((chassis, status.ownership, applied, status.unsaved, details)))
+        copied = self._copied.get(name, ("", 0))
+
+        # A new object must not replace the copy that it may still inherit.
+        has_written = (
+            status.ownership or status.last_applied_hash or any(item.state != "Pending" for item in status.cli)
+        )
+        if copied == version or not (has_written or copied[0] == uid):
             return
 
         copy = _RecordCopy(uid, chassis, dict(_select_record({"status": status.to_dict()})))
@@ -79,10 +89,26 @@ class Takeovers:
             with log_and_suppress(OSError, action="remove the ownership record", device=name):
                 (self._directory / name).unlink()
 
-    def _read_copy(self, name: str, uid: str) -> _RecordCopy | None:
+    async def resume_status(
+        self, client: KubeClient, key: NamespacedName, status: IOSXEConfigStatus, *, device: str
+    ) -> IOSXEConfigStatus:
+        """Return `status` with the copy of the deleted object of the same name, if there is one for this chassis.
+
+        Raises:
+            ConfigBlocked: `device` does not exist.
+        """
+        found: JsonObject = EMPTY
+        if not status.last_applied_hash and (copy := self._read_copy(key.name)):
+            declared = await _fetch_device(client, key._replace(name=device))
+            found = copy.record if get_str(declared, "spec", "physicalIdentity") == copy.chassis else EMPTY
+
+        # The plan so far lacks the removals of what is owned.
+        return parse(IOSXEConfigStatus, {**status.to_dict(), **found, "plan": None, "inherited": True})
+
+    def _read_copy(self, name: str, uid: str | None = None) -> _RecordCopy | None:
         with log_and_suppress(OSError, msgspec.DecodeError, action="read the ownership record", device=name):
             copy = msgspec.json.decode((self._directory / name).read_bytes(), type=_RecordCopy)
-            return copy if copy.uid == uid else None
+            return copy if uid in (None, copy.uid) else None
         return None
 
     def note_event(self, obj: JsonObject) -> None:

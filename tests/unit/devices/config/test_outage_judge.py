@@ -2,79 +2,22 @@
 
 import pygit2
 import pytest
-import yaml
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.devices.config.outages.files import NetworkFiles
-from gitops_ctl.devices.config.outages.judge import NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus
-from gitops_ctl.devices.config.outages.versions import ConfigVersion
-from gitops_ctl.documents.revision_cache import DocumentCache
-from tests.support.devices.config.nac_checkout import build_config
-from tests.support.devices.consequences.campus import build_star
+from tests.support.devices.config.star_repository import StarRepository
 
 CLOSETS = ("access-1", "access-2", "access-3")
+ADD_30 = "switchport trunk allowed vlan add 30"
 RETIRE = "*: no vlan 10"
 DOUBTS = [f"{name}:vlan-10" for name in CLOSETS]
-
-
-class Site:
-    """A repository with the switches of the star, and how far each of them has got."""
-
-    def __init__(self, store):
-        self._store = store
-        self._campus = build_star()
-        self._consents = {}
-        self._head = ""
-        self.commit()
-        self.statuses = dict.fromkeys(self._campus.configurations, SwitchStatus(self._head))
-
-    def commit(self, ticket=""):
-        self._campus = self._campus.edit(ticket) if ticket else self._campus
-        repository = self._store.repository
-        tree = repository.TreeBuilder()
-        self._versions = []
-        for name, data in self._campus.configurations.items():
-            config = build_config(data, name=name, device=name, driftPolicy="revert")
-            config["metadata"]["annotations"] = {ANNOTATION_ALLOW_OUTAGE: self._consents.get(name, "")}
-            blob = repository.create_blob(yaml.safe_dump(config).encode())
-            tree.insert(f"{name}.yaml", blob, pygit2.GIT_FILEMODE_BLOB)
-            self._versions.append(ConfigVersion(f"{name}.yaml", str(blob), name, name))
-        author = pygit2.Signature("engineer", "engineer@example.net", 0, 0)
-        parents = [self._head] if self._head else []
-        self._head = str(repository.create_commit(None, author, author, "Change", tree.write(), parents))
-
-    def consent(self):
-        consents = self.judge().format_consents(lambda _version: self._head)
-        self._consents |= {version.name: text for version, text in consents.items()}
-        self.commit()
-        return {version.name for version in consents}
-
-    def write(self, names):
-        self.statuses |= dict.fromkeys(names, SwitchStatus(self._head))
-
-    def judge(self, *, is_signed=True):
-        question = NetworkQuestion(
-            commit=self._head,
-            versions=self._versions,
-            statuses=self.statuses,
-            choose_base=lambda base: base,
-            is_signed=lambda _version, _consent: is_signed,
-            ignores_window=lambda _version: False,
-            read_cabling=lambda: self._campus.cabling,
-        )
-        return judge_network(NetworkFiles(self._store, DocumentCache()), question)
-
-    def list_held(self, **options):
-        return [outage.name for outage in self.judge(**options).held]
 
 
 @pytest.fixture
 def site(tmp_path):
     pygit2.init_repository(tmp_path, bare=True)
     with ObjectStore.open(tmp_path) as store:
-        yield Site(store)
+        yield StarRepository(store)
 
 
 def test_the_signed_consent_of_a_written_switch_covers_the_rest_of_its_commit(site):
@@ -106,3 +49,32 @@ def test_it_covers_no_commit_that_left_its_switch_alone(site):
     site.write(CLOSETS)
     site.commit("dist-1: no vlan 10")
     assert site.list_held() == DOUBTS
+
+
+PRINTERS = "*: vlan 30 + dist-1: int vlan30; ip address 198.18.30.1 255.255.255.0; int te1/0/1; " + ADD_30
+NEW_PORT = "access-1: int gi1/0/9; switchport mode access; switchport access vlan 30"
+
+
+def test_a_commit_is_judged_against_what_the_earlier_one_will_write(site):
+    site.commit(f"{PRINTERS} + access-1: int te1/1/1; {ADD_30}")
+    site.write(site.statuses)
+    site.commit(NEW_PORT)
+    site.commit("dist-1: int te1/0/1; switchport trunk allowed vlan remove 30 + access-2: ntp server 192.0.2.9")
+
+    judgement = site.judge()
+    assert [outage.name for outage in judgement.held] == ["access-1:vlan-30"]
+    assert judgement.list_commits(judgement.held) == [site.head]
+    assert {device for hold in judgement.holds for device in hold.devices} == {"dist-1", "access-2"}
+
+    assert site.consent() == {"dist-1"}
+    assert site.list_held() == []
+
+
+def test_the_fix_of_a_held_commit_is_not_judged_against_that_commit(site):
+    site.commit(f"{PRINTERS} + access-1: int te1/1/1; {ADD_30}")
+    site.write(site.statuses)
+    site.commit(f"{NEW_PORT} + dist-1: int te1/0/2; shutdown")
+    assert site.list_held() != []
+
+    site.commit("dist-1: int te1/0/2; no shutdown; int te1/0/1; switchport trunk allowed vlan remove 30")
+    assert site.list_held() == []

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
-from gitops_ctl.devices.config.outages.guard import hold_until_planned, hold_until_written
+from gitops_ctl.devices.config.outages.begun import hold_until_planned, hold_until_written
 from gitops_ctl.devices.config.plan.order import MAX_PARTS, MutualWrites, plan_order
 from tests.support.devices.config.fleet import Fleet, key
 from tests.support.devices.consequences.campus import (
