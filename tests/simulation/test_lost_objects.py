@@ -135,13 +135,14 @@ def test_a_halt_outlasts_the_deletion_of_the_failed_and_of_the_halted_object(sit
     (halted,) = pair - {failed}
     assert waits == {failed: "RetryAllowed", halted: "CommitFailed"}
 
+    switches[failed].requests.clear()
     for names, loses_copies in (([halted], False), ([failed], False), (pair, False), (pair, True)):
         site.system.stop_manager()
         site.delete(*names)
         if loses_copies:
             site.lose_copies()
         site.system.start_manager()
-        assert (site.list_waits()[halted], site.list_edited()) == ("CommitFailed", {failed})
+        assert (site.list_waits()[halted], site.list_edited()) == ("CommitFailed", set())
 
     for name in pair:
         switches[name].faults.clear()

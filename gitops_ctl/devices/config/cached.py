@@ -24,7 +24,8 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus, is_undoing
-from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
+from gitops_ctl.api.names import ANNOTATION_TAKES_OVER, REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import HOLD_REASONS
@@ -167,6 +168,7 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         outcome=outcome,
         grant=grant,
         resumes=resumes,
+        is_retry_requested=bool(resumes) and _is_retry_requested(config),
         has_inherited=bool(status.inherited),
         failed_write=failed_write,
         failed_commits=frozenset(write.commit or "" for write in failures),
@@ -195,6 +197,11 @@ def _digest_content(spec: JsonObject) -> str:
     """
     content = [spec.get(name) or None for name in ("source", "cli", "secretRefs")]
     return digest([*content, spec["removals"]] if spec.get("removals") else content)
+
+
+def _is_retry_requested(config: IOSXEConfig) -> bool:
+    request = get_reconcile_request(get_json(config))
+    return bool(request) and not request.startswith(REQUEST_WITHOUT_RETRY)
 
 
 def _count_missed_specs(status: IOSXEConfigStatus, generation: int) -> int:

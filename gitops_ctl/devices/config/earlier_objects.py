@@ -3,7 +3,6 @@
 from collections.abc import Callable, Hashable, Iterator
 from typing import Any
 
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.json_value import get_int
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.file_history import list_file_commits
@@ -24,6 +23,8 @@ class EarlierObjects:
         self._open_store = open_store
         self._documents = documents
         self._answers = LruCache[Hashable, tuple[Any]](20_000)
+        self._cache = FileCache()
+        self._cached_commit = ""
 
     def find_version(self, revision: AcceptedRevision, like: ConfigVersion, earlier: str) -> ConfigVersion | None:
         """Return what a revision declares for a configuration that the commit `earlier` had, or None."""
@@ -47,7 +48,7 @@ class EarlierObjects:
                 and not files.find_version(fetched, version, tree=revision.tree)
             ):
                 return False
-            return _has_earlier_spec(files, version, declared.commit or revision.commit, config.replacement)
+            return _has_earlier_spec(files, revision, version, declared.commit or revision.commit, config.replacement)
 
         return self._ask(revision, ("existed", version, config.created), ask)
 
@@ -76,8 +77,11 @@ class EarlierObjects:
     def _ask[T](self, revision: AcceptedRevision, question: Hashable, read: Callable[[NetworkFiles], T]) -> T:
         key = (revision.source, revision.commit, question)
         if (known := self._answers.get(key)) is None:
+            if revision.commit != self._cached_commit:
+                self._cache = FileCache()
+                self._cached_commit = revision.commit
             with self._open_store(revision) as store:
-                known = (read(NetworkFiles(store, self._documents, FileCache())),)
+                known = (read(NetworkFiles(store, self._documents, self._cache)),)
             self._answers.put(key, known)
         answer: T = known[0]
         return answer
@@ -91,14 +95,16 @@ def _find_earlier_fetch(revision: AcceptedRevision, created: str) -> str:
     return fetched[-2] if len(fetched) > 1 else ""
 
 
-def _has_earlier_spec(files: NetworkFiles, version: ConfigVersion, commit: str, replacement: int) -> bool:
+def _has_earlier_spec(
+    files: NetworkFiles, revision: AcceptedRevision, version: ConfigVersion, commit: str, replacement: int
+) -> bool:
     """Return True if the same chassis may have had a spec before the one that `commit` has introduced."""
     parents = files.store.links(commit).parents
     if not parents:
         return False
     if not files.store.contains(parents[0]):  # the clone ends at the trust root
         return True
-    if find_entry(files.store, files.find_tree(parents[0]), POLICY_PATH) is None:
+    if find_entry(files.store, files.find_tree(parents[0]), revision.policy_path) is None:
         return False
 
     earlier = files.find_version(parents[0], version, tree=files.find_tree(commit))

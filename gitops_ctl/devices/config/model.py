@@ -93,6 +93,7 @@ class ConfigState:
         replacement: how often its chassis was replaced.
         resumes: `grant.resumes`, until the device has had a spec of this object.
         has_inherited: the worker has looked for what the earlier object owned.
+        is_retry_requested: it is resumed, and somebody has asked to send a failed write again.
         is_base_unknown: an earlier object may have written another commit than `base_commit`.
         left_values: the keys that Git has removed since that commit, and that no plan shows because nothing owns them.
     """
@@ -134,6 +135,7 @@ class ConfigState:
     replacement: int = 0
     resumes: Resumption | None = None
     has_inherited: bool = False
+    is_retry_requested: bool = False
     is_base_unknown: bool = False
     left_values: tuple[str, ...] = ()
 

@@ -14,7 +14,7 @@ import structlog
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
-from gitops_ctl.core.errors import Conflict, Forbidden, NotFound
+from gitops_ctl.core.errors import Conflict, Forbidden, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
@@ -143,12 +143,15 @@ class GrantReconciler:
             if not await self._write_grants(key, part, entries, git_epoch):
                 return _RETRY_S
 
-        # Remember what each device has, in case its object is deleted.
-        await self.records.store(fleet, is_busy=self._notices.until_s is not None)
-
         # Propose to revert each commit that has broken the network.
         await self._reverts.reconcile({name: entry.value for name, entry in entries.items()})
 
+        # Remember what each device has, in case its object is deleted.
+        try:
+            await self.records.store(fleet, is_busy=self._notices.until_s is not None)
+        except GitopsError as error:  # the plan is stored, and still holds
+            log.warning("the records of the devices are not stored", error=error.message)
+            return min(_BUSY_RESYNC_S, self._compute_delay_s(fleet, now_s))
         return self._compute_delay_s(fleet, now_s)
 
     async def _require_crds(self) -> None:

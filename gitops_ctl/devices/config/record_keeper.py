@@ -77,7 +77,7 @@ class RecordKeeper:
         questions = {}
         for config in fleet.configs:
             declaration = fleet.declarations.get(config.key)
-            if declaration and not declaration.problem and (ask := self._choose_question(config, declaration)):
+            if declaration and (ask := self._choose_question(config, declaration)):
                 questions[config.key] = (ask, declaration)
         undeclared = self._records.keys() - {key for key, declaration in fleet.declarations.items() if declaration.blob}
 
@@ -99,6 +99,9 @@ class RecordKeeper:
     def _choose_question(
         self, config: ConfigState, declaration: DeclaredConfig
     ) -> Callable[[ConfigState, DeclaredConfig], ConfigState] | None:
+        if declaration.problem:
+            return _drop_plan if config.has_lost_ownership else None
+
         grant = config.grant
         is_new = lacks_status(config) and (grant is None or grant.commit is None)
         # A person reviews the plan of a device that is only compared before enforcing it.
@@ -119,7 +122,7 @@ class RecordKeeper:
     def _judge_without_ownership(self, config: ConfigState, declaration: DeclaredConfig) -> ConfigState:
         revision = self._deps.revisions.get(declaration.source) if declaration.source else None
         if revision is None:
-            return replace(config, plan=None)
+            return _drop_plan(config, declaration)
         changes = self._deps.earlier_objects.list_changes(revision, config, declaration)
         return replace(config, is_base_unknown=changes.is_base_unknown, left_values=changes.removed)
 
@@ -179,3 +182,8 @@ class RecordKeeper:
             return True
         is_due = any(not may_store_later(stored.get(key), record, configs[key]) for key, record in changed.items())
         return not is_busy and (is_due or not stored.keys() <= self._records.keys())
+
+
+def _drop_plan(config: ConfigState, _declaration: DeclaredConfig) -> ConfigState:
+    """Until Git can say what it has removed, an empty plan does not show that the device equals it."""
+    return replace(config, plan=None)

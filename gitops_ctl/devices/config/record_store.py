@@ -26,7 +26,7 @@ class _NamespaceRecords(msgspec.Struct):
 async def fetch_records(client: KubeClient, namespace: str) -> dict[NamespacedName, DeviceRecord]:
     """Return the stored records. Damaged ones count as missing, which holds their devices."""
     stored = await client.find(CONFIG_MAP.path(namespace, DEVICE_RECORDS)) or EMPTY
-    records = {}
+    records: dict[NamespacedName, DeviceRecord] = {}
     for own_namespace, text in get_str_map(stored, "data").items():
         if (unpacked := unpack_record(text, _NamespaceRecords)) is None:
             log.warning("the records of devices are unreadable", namespace=own_namespace)

@@ -45,19 +45,18 @@ def hold_until_written(holds: Holds, behind: Members) -> Iterator[tuple[str, Out
 
 
 def _is_under_way(config: ConfigState, declared: DeclaredConfig) -> bool:
-    return config.is_changing and config.is_granted and not declared.is_outdated
+    """Return True if the spec in Git is being written to a device. A repair does not count."""
+    return config.is_changing and config.is_granted and not config.is_settled and not declared.is_outdated
+
+
+def _was_written(config: ConfigState, declared: DeclaredConfig) -> bool:
+    return config.outcome is not None and config.outcome.result == "Applied" and not declared.is_outdated
 
 
 def list_written(holds: Holds, members: Members) -> list[tuple[ConfigState, DeclaredConfig]]:
     """Return the configurations whose present spec is from a commit that was held only after it was written to them."""
     held = {commit for hold in holds.values() for commit in hold.commits}
-    return [
-        (config, declared)
-        for config, declared in members
-        if config.is_settled
-        and not declared.is_outdated
-        and declared.commit in held.intersection(config.written_commits)
-    ]
+    return [(config, own) for config, own in members if own.commit in held and _was_written(config, own)]
 
 
 def list_finishing(holds: Holds, members: Members, circles: Collection[Collection[str]]) -> set[str]:

@@ -13,7 +13,7 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import diff_trees, find_entry, walk_tree
+from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry, walk_tree
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
 from gitops_ctl.devices.config.declared_cables import read_graph_text, read_identities
 from gitops_ctl.devices.config.declared_facts import read_declared_facts
@@ -81,6 +81,7 @@ class FileCache:
         self.names: dict[str, frozenset[tuple[str, str]]] = {}
         self.edits: dict[ConfigWrite, SpecEdit] = {}
         self.devices: dict[str, tuple[DeviceSummary, ...]] = {}
+        self.changes: dict[tuple[str, str], list[PathChange]] = {}
 
     def keep(self, versions: Set[ConfigVersion]) -> None:
         """Forget all but what concerns these versions."""
@@ -88,6 +89,7 @@ class FileCache:
         self.summaries = {blob: summary for blob, summary in self.summaries.items() if blob in blobs}
         self.names = {blob: names for blob, names in self.names.items() if blob in blobs}
         self.edits = {write: edit for write, edit in self.edits.items() if write.new in versions}
+        self.changes = {}
 
 
 class NetworkFiles(SwitchVersions):
@@ -195,31 +197,37 @@ class NetworkFiles(SwitchVersions):
         return present is None or self.may_worsen(ConfigWrite(present, edit.new))
 
     def list_stages(self, writes: Sequence[ConfigWrite], commit: str) -> list[WriteStage]:
-        # Go back along the first parents. A write is left behind once the commit has what its device has.
+        # Go back along the first parents. A write is traced once the commit has what its device has.
         pending = {write: write.new for write in writes}
-        stages = []
+        traced = set()
+        states = []
         later = set()
         for _ in range(_MAX_COMMITS_READ):
             parents = self.store.links(commit).parents
-            if not parents or not self.store.contains(parents[0]):
+            if not pending or not parents or not self.store.contains(parents[0]):
                 break
             later.add(commit)
             steps = self._step_back(pending, parents[0], tree=self.find_tree(commit))
             commit = parents[0]
-            if len(steps) < len(pending):  # what a device has is from a merged branch
-                break
 
             pending = {write: step.old for write, step in steps.items() if self._differs(write.old, step.old)}
-            if not pending:
-                return stages
+            traced |= steps.keys() - pending.keys()
+            if pending and any(map(self.may_worsen, steps.values())):
+                states.append((pending, frozenset(later)))
 
-            # A version that is only compared is never written.
-            written = {
-                write: old for write, old in pending.items() if self.compare(write._replace(new=old)).is_enforced
-            }
-            if written and any(map(self.may_worsen, steps.values())):
-                stages.append(WriteStage([write._replace(old=old) for write, old in written.items()], frozenset(later)))
-        return []
+        stages = (WriteStage(self._list_rest(versions, traced), commits) for versions, commits in states)
+        return [stage for stage in stages if stage.writes]
+
+    def _list_rest(self, versions: Mapping[ConfigWrite, ConfigVersion], traced: Set[ConfigWrite]) -> list[ConfigWrite]:
+        """Return what is left of the writes from these versions on, without the versions that no device will get.
+
+        That is one which is only compared, or may be older than what its device has from a merged branch.
+        """
+        return [
+            write._replace(old=version)
+            for write, version in versions.items()
+            if write in traced and self.compare(write._replace(new=version)).is_enforced
+        ]
 
     def _step_back(
         self, versions: Mapping[ConfigWrite, ConfigVersion], parent: str, *, tree: str
@@ -343,7 +351,9 @@ class NetworkFiles(SwitchVersions):
         if entry and (entry.id == like.blob or self._has_config(like.path, entry, like)):
             return like._replace(blob=entry.id)
 
-        for change in diff_trees(self.store, old_tree, tree):
+        if (old_tree, tree) not in self._cache.changes:
+            self._cache.changes[old_tree, tree] = [item for item in diff_trees(self.store, old_tree, tree) if item.old]
+        for change in self._cache.changes[old_tree, tree]:
             if change.old and self._has_config(change.path, change.old, like):
                 return like._replace(path=change.path, blob=change.old.id)
         return None

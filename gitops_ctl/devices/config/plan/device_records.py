@@ -98,12 +98,13 @@ def build_record(
     if earlier is not None and config.resumes:
         halts = _keep_newest([*earlier.list_halts(), *halts])
 
+    written_chassis = earlier.replacement if earlier is not None else None
     return DeviceRecord(
         commit=config.base_commit,
         source=source,
         file=file,
         device=config.device.name,
-        replacement=config.replacement if config.applied_commit else earlier and earlier.replacement,
+        replacement=config.replacement if config.applied_commit else written_chassis,
         is_held=config.grant is not None and config.grant.restore == "Held",
         halts=tuple(dict(halt.to_dict()) for halt in halts),
     )

@@ -155,11 +155,15 @@ class GrantRules:
         It is granted if nothing changes, and halted if its commit failed elsewhere. It waits for a missing plan or an
         obstacle. None means that it needs nothing but a free write slot.
         """
+        # The device may even have a change that failed, so an empty plan does not end the halt either.
+        halt = self._find_halt(config, declaration)
+        if halt is not None and halt.config == str(config.key) and config.resumes and not config.is_retry_requested:
+            message = f"its write failed before its object was deleted; commit a fix, or run {format_retry(config)}"
+            return GrantDecision("Halted", GrantReason.COMMIT_FAILED, message)
         if config.is_in_sync:
             return GrantDecision("Granted", GrantReason.NO_CHANGES)
 
-        # The device that failed may always try again, for example after its object was created anew. So may its group.
-        halt = self._find_halt(config, declaration)
+        # The device that failed may try again, for example after it was lost in its write. So may its group.
         if halt is not None and halt.config != str(config.key) and not self._groups.is_retried(config, halt.config):
             return self._decide_halted(halt, config, declaration)
 

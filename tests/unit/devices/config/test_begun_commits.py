@@ -117,7 +117,12 @@ async def test_a_group_that_has_begun_is_finished(site):
         site.set(name, group=ChangeGroup(name="pair", members=("access-1", "access-2")))
     assert (await site.list_reasons()).keys() == {"access-1", "access-2", "access-3"}
 
+    # The repair of a member that needed no write begins nothing.
     site.begin("access-1")
+    site.set("access-1", outcome=Outcome(generation=1, result="Unchanged", at="2026-02-01T00:00:00Z"))
+    assert "access-2" in await site.list_reasons()
+
+    site.set("access-1", outcome=None)
     assert await site.list_reasons() == {"access-3": "OtherWriteFirst"}
     site.finish("access-1")
     assert await site.list_reasons() == {"access-3": "ConsentRequired"}

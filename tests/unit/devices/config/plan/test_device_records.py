@@ -72,6 +72,8 @@ def test_a_halt_outlasts_all_objects_of_its_commit_and_ends_with_a_success():
 
     for name in "ab":
         fleet.create_again(name, has_inherited=True)
+    assert fleet.reconcile() == {"a": "CommitFailed", "b": "CommitFailed"}
+    fleet.set("a", is_retry_requested=True)
     assert fleet.reconcile() == {"a": "Canary", "b": "CommitFailed"}
 
     fleet.finish("a", "Applied")

@@ -121,7 +121,7 @@ def test_a_commit_that_becomes_held_during_its_write_asks_for_no_consent_until_t
     holds = {name: OutageHold("a doubt", ("other" if name == "c" else "own",)) for name in "abc"}
 
     def list_waiting(*, is_changing=True, is_granted=True, is_outdated=False):
-        config = SimpleNamespace(key=key("a"), is_changing=is_changing, is_granted=is_granted)
+        config = SimpleNamespace(key=key("a"), is_changing=is_changing, is_granted=is_granted, is_settled=False)
         behind = [(config, DeclaredConfig(device="a", is_outdated=is_outdated))]
         return {name: hold.reason for name, hold in hold_until_written(holds, behind)}
 
