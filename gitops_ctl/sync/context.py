@@ -30,6 +30,7 @@ from gitops_ctl.sync.plan import ObjectDrift
 from gitops_ctl.sync.prune.delete import Remover
 from gitops_ctl.sync.state import SyncState
 from gitops_ctl.sync.status import HookReport, SyncOutcome
+from gitops_ctl.sync.takeover import explain_pause
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 ProgressCallback = Callable[[Sync, JsonObject, SyncOutcome], Awaitable[None]]
@@ -113,7 +114,18 @@ class ReconcileContext:
         return observe_prune_candidate(self.cluster, self.sync_state, entry, discovery=self.discovery)
 
     def is_claimed_by(self, owner: OwnerId, item: ObjectId) -> bool:
-        return owner.cluster != self.deps.cluster_uid or owner in self.others.get(item, set())
+        is_declared = owner.cluster != self.deps.cluster_uid or owner in self.others.get(item, set())
+        return is_declared or bool(self.explain_pause(owner, item))
+
+    def explain_pause(self, owner: OwnerId, item: ObjectId) -> str:
+        """Return the pause or suspension that keeps a declared object with the Sync `owner`, or an empty string."""
+        desired = self.state.objects.get(item)
+        owning_sync = self.deps.syncs.get_raw(owner.key)
+        return explain_pause(desired, owning_sync, now=self.deps.clock.wall()) if desired and owning_sync else ""
+
+    @property
+    def owner(self) -> OwnerId:
+        return self.deps.index.get_owner(self.request.sync)
 
     @property
     def remover(self) -> Remover:

@@ -278,6 +278,11 @@ class DesiredState:
         """Every object ID that the Sync declares, including hooks, held objects and objects in ignored files."""
         return frozenset(self.objects).union(self.hooks) | {item.id for item in self.held} | self.hidden
 
+    @cached_property
+    def only_hidden(self) -> frozenset[ObjectId]:
+        """The objects that only ignored files declare."""
+        return self.hidden.difference(self.objects, self.hooks, (item.id for item in self.held))
+
 
 @dataclass(frozen=True, slots=True)
 class InventoryEntry:

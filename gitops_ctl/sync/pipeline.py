@@ -3,7 +3,7 @@
 `run_pipeline` runs them and returns a `SyncOutcome`. `observe.is_up_to_date` is the fast path that skips them.
 """
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP
@@ -28,6 +28,7 @@ from gitops_ctl.sync.health.wait import HealthResult, evaluate_health
 from gitops_ctl.sync.hooks.plan import split_hooks
 from gitops_ctl.sync.hooks.runner import HookInputs, HookRunner
 from gitops_ctl.sync.inventory.rebuild import load_inventory, restore_deleted_shards
+from gitops_ctl.sync.inventory.store import load_entries
 from gitops_ctl.sync.live.cluster import WRITE_OVERLAY_S
 from gitops_ctl.sync.model import (
     ApplyAction,
@@ -35,15 +36,18 @@ from gitops_ctl.sync.model import (
     DesiredManifest,
     DesiredState,
     HeldObject,
+    LiveObservation,
+    OwnerId,
     SyncReason,
     Unobserved,
 )
 from gitops_ctl.sync.plan import ObjectDrift, SyncPlan, SyncPlanInputs, plan_sync
-from gitops_ctl.sync.prune.plan import refresh_entries
+from gitops_ctl.sync.prune.plan import list_hidden, refresh_entries
 from gitops_ctl.sync.prune.run import PruneResult
 from gitops_ctl.sync.prune.step import PruneContext, prune
 from gitops_ctl.sync.state import AttemptKey, SyncState
 from gitops_ctl.sync.status import DriftReport, PruneReport, SyncOutcome
+from gitops_ctl.sync.takeover import WRITING_GROUPS, find_other_owner, is_unchanged, plan_hidden_configs
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 PROGRESS_THRESHOLD = 100
@@ -78,7 +82,7 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
         # Plan an apply for each new, changed or drifted object. They wait while the Sync's window is closed.
         context.window = get_window_state(request.sync, now=deps.clock.wall())
         planned = await _plan_applies(context)
-        planned = _postpone_outside_window(context, planned)
+        planned = _postpone_outside_window(context, planned, await _list_plain_takeovers(context, planned))
 
         # Apply in dependency order. An object that cannot be applied is held, and those that do not need it go on.
         applying = context.create_apply_context()
@@ -98,6 +102,7 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
         if health is None:
             health = await evaluate_health(applying, request.sync, input_key=request.input_key)
         drift = await _collect_drift(context, planned, applying)
+        _report_hidden_configs(context, applying, health)
     except BaseException:
         request.sync_state.dirty |= dirty
         raise
@@ -212,7 +217,7 @@ async def _read_by_name(context: ReconcileContext) -> None:
 
 async def _depends_on_others(context: ReconcileContext) -> bool:
     """Return True if this reconcile must know what other Syncs declare, so as not to take or delete their objects."""
-    if _has_prune_candidates(context):
+    if _has_prune_candidates(context) or list_hidden(context.state, context.sync_state.entries):
         return True
     if not await context.deps.index.has_neighbours(context.request.sync):
         return False
@@ -256,7 +261,7 @@ async def _plan_applies(context: ReconcileContext) -> SyncPlan:
         sync_state.release(item)
 
     # A rejected apply is not repeated before its time, unless a user has requested a reconcile.
-    held = list(planned.held)
+    held = [_name_pause(context, item) for item in planned.held]
     applies = []
     for action in planned.applies:
         attempt = AttemptKey.of(action.desired, context.observe(action.id, action.desired.gvk))
@@ -273,11 +278,45 @@ async def _plan_applies(context: ReconcileContext) -> SyncPlan:
     return SyncPlan(tuple(applies), planned.drift, tuple(held))
 
 
-def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> SyncPlan:
+def _name_pause(context: ReconcileContext, held: HeldObject) -> HeldObject:
+    """Add to the hold of an object with another owner the pause that keeps it there, if any."""
+    desired = context.state.objects.get(held.id)
+    if desired is None or held.code is not ErrorCode.OWNED_ELSEWHERE:
+        return held
+    owner = find_other_owner(held.id, context.observe(held.id, desired.gvk), own=context.owner)
+    pause = context.explain_pause(owner, held.id) if owner else ""
+    return replace(held, message=f"{held.message}, where {pause}") if pause else held
+
+
+async def _list_plain_takeovers(context: ReconcileContext, planned: SyncPlan) -> set[ObjectId]:
+    """Return the devices, configurations and the like whose apply in a closed window would change only their owner."""
+    if not context.window.closed:
+        return set()
+
+    by_owner: dict[OwnerId, dict[ObjectId, LiveObservation]] = {}
+    for action in planned.applies:
+        observed = context.observe(action.id, action.desired.gvk)
+        if action.id.group in WRITING_GROUPS and (owner := find_other_owner(action.id, observed, own=context.owner)):
+            by_owner.setdefault(owner, {})[action.id] = observed
+
+    deps = context.deps
+    result: set[ObjectId] = set()
+    for owner, live in by_owner.items():
+        if former := next(deps.syncs.list_valid([owner.key]), None):
+            entries = await load_entries(deps.client, former, owner=owner)
+            desired = await deps.index.load_objects_as(
+                owner, sync=context.request.sync, revision=context.request.revision, discovery=context.discovery
+            )
+            result |= {item for item, seen in live.items() if is_unchanged(desired.get(item), entries.get(item), seen)}
+    return result
+
+
+def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan, takeovers: Collection[ObjectId]) -> SyncPlan:
     """Drop the planned applies while `spec.windows` forbids writes, and count them in `context.outside_window`.
 
     The Sync's own document is exempt, so that a commit can open the window. So is a device's configuration with a
     consent to write outside the window. Whether that consent is for this spec is checked when the write is granted.
+    So are `takeovers`, which change nothing but the owner.
     """
     if not context.window.closed:
         return planned
@@ -286,6 +325,7 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> Sy
         action
         for action in planned.applies
         if action.id == get_sync_id(context.request.sync)
+        or action.id in takeovers
         or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
     )
 
@@ -375,6 +415,22 @@ def _build_prune_context(context: ReconcileContext) -> PruneContext:
         context.explain_wait,
         awaits_hooks=bool(context.hooks.waiting),
     )
+
+
+def _report_hidden_configs(context: ReconcileContext, applying: ApplyContext, health: HealthResult) -> None:
+    """Keep a Sync from being Ready while it owns a configuration in an ignored file, which nothing enforces."""
+    hidden = [applying.entries[item] for item in list_hidden(context.state, applying.entries)]
+    stranded, awaited = plan_hidden_configs(hidden, own=context.owner, claims=context.others)
+    applying.held.update({item.id: item for item in stranded})
+
+    for item in awaited:
+        # A Sync with `dependsOn` may be waiting for this one.
+        takers = context.deps.syncs.list_valid([owner.key for owner in context.others[item]])
+        if not any(taker.spec.depends_on for taker in takers):
+            health.waiting[item] = "another Sync has not taken it over yet"
+            health.requeue_within(WAVE_POLL_S)
+    if stranded:
+        context.requeue_within(30.0)
 
 
 async def _collect_drift(context: ReconcileContext, planned: SyncPlan, applying: ApplyContext) -> list[DriftReport]:

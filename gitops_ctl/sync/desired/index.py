@@ -206,11 +206,18 @@ class DesiredStateIndex:
             return (await asyncio.to_thread(self._build, self._build_scope(sync), sync, earlier, discovery, {})).objects
         return {}
 
+    async def load_objects_as(
+        self, owner: OwnerId, *, sync: Sync, revision: AcceptedRevision, discovery: Discovery
+    ) -> Mapping[ObjectId, DesiredManifest]:
+        """Return a Sync's desired objects with the digests that the inventory of another Sync would have for them."""
+        scope = replace(self._build_scope(sync), owner=owner)
+        return (await asyncio.to_thread(self._build, scope, sync, revision, discovery, {})).objects
+
     async def collect_other_claims(self, sync: Sync, *, discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
         """Return the objects that other Syncs in the same cluster declare, each with its owners.
 
         An object that another Sync will declare once it reaches this Sync's revision has no owner: it is not pruned,
-        but any Sync may take it.
+        but any Sync may take it. Nor has one that another Sync leaves to this one.
 
         Raises:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
@@ -223,9 +230,37 @@ class DesiredStateIndex:
             }
         for other in await self._list_same_cluster(sync):
             if not other.metadata.deletion_timestamp:
+                left = await self._list_left_to(sync, other, discovery)
                 for item in await self._get_claimed_ids(other, discovery):
-                    claims.setdefault(item, set()).add(self.get_owner(other))
+                    owners = claims.setdefault(item, set())
+                    if item not in left:
+                        owners.add(self.get_owner(other))
         return claims
+
+    async def _list_left_to(self, sync: Sync, other: Sync, discovery: Discovery) -> frozenset[ObjectId]:
+        """Return the objects that `other` has in Git, and that `sync` may take from it all the same.
+
+        Within one source, those are the ones in ignored files, or all of them if `other` itself has left Git.
+        """
+        if get_source_key(other) != get_source_key(sync):
+            return frozenset()
+        with suppress(RenderPending):
+            if state := await self.get_latest_state(other, discovery=discovery):
+                # Of two Syncs that have left Git, neither gives way, or they would take turns.
+                is_left_over = await self._has_left_git(other, discovery) and not await self._has_left_git(
+                    sync, discovery
+                )
+                return state.declared_ids if is_left_over else state.only_hidden
+        return frozenset()
+
+    async def _has_left_git(self, sync: Sync, discovery: Discovery) -> bool:
+        """Return True if the Sync of the same source that applied this one clearly no longer declares it."""
+        owner = self._get_applier(sync)
+        if owner is None or owner == self.get_owner(sync) or not self.is_from_git(sync):
+            return False
+        parent = next(self._syncs.list_valid([owner.key]), None)
+        state = None if parent is None else await self.get_latest_state(parent, discovery=discovery)
+        return state is not None and state.complete and get_sync_id(sync) not in state.declared_ids
 
     async def find_in_doubt(
         self, sync: Sync, *, candidates: Iterable[InventoryEntry], discovery: Discovery

@@ -380,10 +380,15 @@ async def load_recorded_ids(client: KubeClient, sync: Sync, *, owner: OwnerId) -
     Raises:
         GitopsError: the inventory cannot be read.
     """
-    inventory_owner = OwningSync(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, owner)
     waiting = set()
     for item in sync.status.held:
         with contextlib.suppress(ValueError):  # an unreadable file is also listed as held
             waiting.add(ObjectId.parse(item.object))
+    return frozenset(await load_entries(client, sync, owner=owner)) | waiting
+
+
+async def load_entries(client: KubeClient, sync: Sync, *, owner: OwnerId) -> Mapping[ObjectId, InventoryEntry]:
+    """Return the stored inventory entries of a Sync. Raises as `load_recorded_ids`."""
+    inventory_owner = OwningSync(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, owner)
     min_shards = sync.status.inventory.shards if sync.status.inventory is not None else 0
-    return frozenset((await InventoryStore(client, inventory_owner).load(min_shards=min_shards)).entries) | waiting
+    return (await InventoryStore(client, inventory_owner).load(min_shards=min_shards)).entries

@@ -31,6 +31,7 @@ from gitops_ctl.sync.prune.plan import (
 )
 from gitops_ctl.sync.prune.references import REFERABLE
 from gitops_ctl.sync.prune.run import PruneResult, RemovalInputs, remove_unlisted
+from gitops_ctl.sync.takeover import find_other_owner
 
 RECHECK_S: Final = 10.0
 """Poll interval for an unfinished deletion, because not every kind is watched."""
@@ -203,7 +204,11 @@ async def prune(deps: SyncDependencies, context: PruneContext, apply_context: Ap
         if candidates:
             result = await _remove_candidates(deps, context, apply_context, candidates)
 
-    # Ignored objects are no candidates, but the status lists them as kept.
+    # Ignored objects are no candidates. The status lists them as kept, until another Sync has taken them.
+    own = context.index.get_owner(context.sync)
+    hidden = [apply_context.entries[item] for item in list_hidden(state, apply_context.entries)]
+    taken = [entry.id for entry in hidden if find_other_owner(entry.id, context.observe(entry), own=own)]
+    await _drop_entries(deps, apply_context, taken)
     result.kept.update(dict.fromkeys(list_hidden(state, apply_context.entries), ErrorCode.HIDDEN_IN_GIT.reason))
     result.kept.update(dict.fromkeys(list_ignored(state, apply_context.entries), "its mode is Ignore"))
     return result

@@ -70,6 +70,21 @@ async def list_missing_rights(
     return lines
 
 
+async def list_denied_objects(
+    client: KubeClient, account: NamespacedName, names: Collection[ObjectId], ask: AskServer
+) -> list[ObjectId]:
+    """Return the objects that a ServiceAccount may not apply. Raises as `list_missing_rights`."""
+    served = (await RestMapper(client).get_discovery()).preferred
+    rights = _SyncAccount(service_account_username(*account), ask)
+    denied = []
+    for name in names:
+        if resource := served.get(name.group_kind):
+            placed = name if resource.namespaced else name._replace(namespace="")
+            if await rights.list_denied(placed, resource):
+                denied.append(placed)
+    return denied
+
+
 async def is_any_applied(client: KubeClient, source: NamespacedName, files: Collection[str]) -> bool:
     """Return True if a Sync of a GitSource applies one of the files to this cluster, given the rights."""
     syncs = await _list_syncs(client, source)

@@ -166,6 +166,15 @@ class FailedRead:
 
 
 @dataclass(frozen=True, slots=True)
+class Takeover:
+    """An object that the Sync `sync` will take from another, with the ServiceAccount `account`."""
+
+    sync: str
+    account: str
+    object: tuple[str, str, str, str]
+
+
+@dataclass(frozen=True, slots=True)
 class PullReport:
     """The result of checking one head.
 
@@ -188,6 +197,7 @@ class PullReport:
         policy_effects: what a change of the trust policy stops; empty unless `trusted`.
         risks: the risks and consents of all plans.
         applied: the id and the file of each added or changed object for which its Sync may lack a right.
+        takeovers: the objects that pass to another Sync; empty unless `trusted`.
         wanted_objects: the kind, namespace and name of each object that the plans read. No name asks for all.
         only_stops: the pull request does nothing but pause or cancel.
         failed_read: set by the manager if the report was made without the live state that it asks for.
@@ -227,6 +237,7 @@ class PullReport:
     risks: tuple[str, ...] = ()
     network: NetworkImpact | None = None
     applied: tuple[tuple[tuple[str, str, str, str], str], ...] = ()
+    takeovers: tuple[Takeover, ...] = ()
     wanted_objects: tuple[tuple[str, str, str], ...] = ()
     only_stops: bool = False
     failed_read: FailedRead | None = None
