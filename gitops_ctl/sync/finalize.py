@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP
 from gitops_ctl.api.write_holds import describe_targets, parse_pauses
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_causes, format_list
@@ -33,6 +32,7 @@ from gitops_ctl.sync.prune.step import PruneContext, prepare_removal
 from gitops_ctl.sync.shards.view import SourcesPending
 from gitops_ctl.sync.state import SyncState
 from gitops_ctl.sync.status import SyncOutcome
+from gitops_ctl.sync.takeover import WRITING_GROUPS
 
 FINALIZE_POLL_S = 10.0
 """Poll interval while a deletion is pending."""
@@ -42,9 +42,6 @@ SUSPENDED = (
     "the Sync is being deleted with deletionPolicy Delete, but spec.suspend is true: resume it to delete its "
     "objects, or set deletionPolicy to Orphan to keep them"
 )
-
-_WRITING_GROUPS = frozenset({CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP})
-"""Those of devices, network controllers and Talos clusters, and of what writes to them."""
 
 
 async def finalize(
@@ -88,7 +85,7 @@ async def finalize(
 
 async def _describe_own_hold(deps: SyncDependencies, key: NamespacedName, entries: Iterable[ObjectId]) -> str:
     """Say how to end the pause or suspension of writes that only this Sync knows of; "" if there is none."""
-    if not any(item.group in _WRITING_GROUPS for item in entries):
+    if not any(item.group in WRITING_GROUPS for item in entries):
         return ""
 
     # The cache may lack a pause that was just set, and does not show who has set `suspend`.

@@ -9,15 +9,15 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.names import CONFIG_GROUP, GROUP, OWN_GROUPS
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.sync.model import DesiredManifest, HeldObject, InventoryEntry, LiveObservation, LiveView, OwnerId
 
-WRITING_GROUPS: Final = OWN_GROUPS - {GROUP}
-"""The API groups whose objects lead to writes outside the cluster."""
+WRITING_GROUPS: Final = frozenset({CISCO_GROUP, CONFIG_GROUP, ICHOR_GROUP, OPS_GROUP})
+"""The API groups of devices, network controllers and Talos clusters, and of what writes to them."""
 
 _TARGET_FIELDS: Final = ("deviceRef", "controllerRef", "clusterRef")
 _STRANDED: Final = "its file is ignored, and no other Sync of this source applies it, so it is not compared or enforced"
@@ -31,11 +31,12 @@ def find_other_owner(item: ObjectId, observed: LiveObservation, *, own: OwnerId)
 
 def explain_pause(desired: DesiredManifest, owning_sync: JsonObject, *, now: datetime) -> str:
     """Return the pause or suspension of an object's present Sync that a takeover would end, or an empty string."""
-    if desired.id.group not in WRITING_GROUPS or get_str(owning_sync, "metadata", "deletionTimestamp"):
+    if desired.id.group not in WRITING_GROUPS:
         return ""
     names = (get_str(desired.manifest, "spec", field, "name") for field in _TARGET_FIELDS)
     target = NamespacedName(desired.id.namespace, next(filter(None, names), desired.id.name))
-    hold = SyncHolds.from_sync(owning_sync).find(target, now)
+    # The deletion of a Sync stops writes only until another one has the object.
+    hold = replace(SyncHolds.from_sync(owning_sync), deleted=None).find(target, now)
     return hold.message if hold else ""
 
 

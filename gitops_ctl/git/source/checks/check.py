@@ -1,6 +1,7 @@
 """Check a pull request head against the accepted base: documents, trust policy and affected objects.
 
-* The head never configures the check. The policy, schemas and ignore files come from the accepted base.
+* The head never configures the check. The policy, schemas and ignore files come from the accepted base. The head
+  can only ignore less.
 
 * The check runs on the merge result, or on the head itself if the merge conflicts.
 
@@ -67,6 +68,7 @@ from gitops_ctl.git.source.checks.required_approvals import (
     verify_incoming,
 )
 from gitops_ctl.git.source.checks.stops import only_stops
+from gitops_ctl.git.source.checks.takeovers import check_takeovers
 from gitops_ctl.git.source.checks.trial_merge import TrialMerge, write_commit
 from gitops_ctl.jobs.change import ObjectPlan
 from gitops_ctl.sync.render.trees import GitTree
@@ -138,7 +140,7 @@ class _PullCheck:
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
         ignores = [file for file in base_files if has_ignore_name(file.path)]
         base = self._load_set(base_files, ignores)
-        head = self._load_set(head_files, ignores)
+        head = self._load_set(head_files, list(self._narrow_ignores(ignores, head_files)))
         changed = diff_trees(store, merged.before, merged.tree)
         base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
         diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
@@ -148,12 +150,15 @@ class _PullCheck:
         verdicts.documents = self._cache
         trial = TrialMerge(store, request, policy, merged.tree, verdicts)
         incoming = verify_incoming(trial)
+        held = []
         if incoming.signed and not incoming.refused and not merged.conflicts and not request.rejected_tip:
-            diagnostics += trial.list_held()
+            held = trial.list_held()
 
         report = PullReport(conflicts=merged.conflicts, trusted=incoming.signed and not request.is_fork)
         has_errors = bool(merged.conflicts) or any(item.is_error for item in diagnostics)
         change = self._build_change(merged, base, head, trial, has_errors=has_errors)
+        problems, takeovers = check_takeovers(change, changed, source=request.source[1], unauthorized=held)
+        diagnostics += problems
         touched = [*_list_touched(base, head), *rendered]
         names = [name for _, name in touched]
         # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
@@ -166,6 +171,7 @@ class _PullCheck:
         report = replace(
             report,
             wanted_objects=(*list_wanted(change, names), *ruled.wanted),
+            takeovers=takeovers if report.trusted else (),
             only_stops=only_stops(base, head, names, [file.path for file in changed]),
         )
         # A preview might repeat the secret.
@@ -264,6 +270,17 @@ class _PullCheck:
         paths = dict.fromkeys(_list_conflict_paths(index.conflicts))
         before = store.links(bases[0]).tree if bases else base_tree
         return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
+
+    def _narrow_ignores(self, ignores: Sequence[FileEntry], head_files: Sequence[FileEntry]) -> Iterator[FileEntry]:
+        """Yield the base's ignore files with only the lines that the head keeps. What it stops ignoring is applied."""
+        in_head = {file.path: file for file in head_files if has_ignore_name(file.path) and stat.S_ISREG(file.mode)}
+        for file in ignores:
+            if not stat.S_ISREG(file.mode):
+                yield file
+            elif new := in_head.get(file.path):
+                kept = set(self._store.blob(new.id).splitlines())
+                lines = (line if line in kept else b"" for line in self._store.blob(file.id).splitlines())
+                yield file._replace(id=str(self._store.repository.create_blob(b"\n".join(lines))))
 
     def _load_set(self, files: Sequence[FileEntry], ignores: Sequence[FileEntry]) -> DocumentSet:
         """Load the documents in `files`, using the ignore files `ignores`, from the base, in place of their own."""

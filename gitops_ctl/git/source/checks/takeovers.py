@@ -76,7 +76,9 @@ def check_takeovers(
     ]
 
     takers = {reader.document.place for reader, _ in taken}
-    problems = [replace(item, severity="error") if (item.file, item.object) in takers else item for item in unauthorized]
+    problems = [
+        replace(item, severity="error") if (item.file, item.object) in takers else item for item in unauthorized
+    ]
     problems += _report_shared(before.by_object, after.by_object)
     # A render can read any file, so a new or changed one may be the Sync that was meant.
     if not any(reader.renders and reader.document.file in paths for reader in after.syncs):

@@ -52,6 +52,17 @@ def test_a_takeover_and_its_revert_pass(harness):
     assert check(harness, {}, delete=(*IGNORE, *declare_sync())) == ([], [("site", "access-1")])
 
 
+@pytest.mark.parametrize("ignore", [None, "drafts/\n"], ids=["file deleted", "line removed"])
+def test_the_preview_of_a_revert_removes_no_configuration(harness, ignore):
+    harness.accept(dict.fromkeys(IGNORE, "drafts/\nconfigs/\n") | declare_sync(), by="adm")
+    files = dict.fromkeys(IGNORE, ignore) if ignore else {}
+    head = harness.head(files, signer=harness.team["adm"], delete=(*declare_sync(), *IGNORE.keys() - files.keys()))
+
+    report = check_pull(harness.order(head))
+
+    assert [(item.action, item.object.rpartition("/")[2]) for item in report.touched] == [("removed", "switches")]
+
+
 @pytest.mark.parametrize(
     ("files", "error"),
     [
