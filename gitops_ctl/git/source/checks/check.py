@@ -43,6 +43,7 @@ from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
+from gitops_ctl.git.source.checks.ignores import narrow_ignores
 from gitops_ctl.git.source.checks.job_plans import list_applied, list_refusals, list_wanted, plan_merge
 from gitops_ctl.git.source.checks.merge_rules import apply_merge_rules
 from gitops_ctl.git.source.checks.model import (
@@ -140,7 +141,7 @@ class _PullCheck:
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
         ignores = [file for file in base_files if has_ignore_name(file.path)]
         base = self._load_set(base_files, ignores)
-        head = self._load_set(head_files, list(self._narrow_ignores(ignores, head_files)))
+        head = self._load_set(head_files, list(narrow_ignores(store, ignores, head_files)))
         changed = diff_trees(store, merged.before, merged.tree)
         base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
         diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
@@ -270,17 +271,6 @@ class _PullCheck:
         paths = dict.fromkeys(_list_conflict_paths(index.conflicts))
         before = store.links(bases[0]).tree if bases else base_tree
         return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
-
-    def _narrow_ignores(self, ignores: Sequence[FileEntry], head_files: Sequence[FileEntry]) -> Iterator[FileEntry]:
-        """Yield the base's ignore files with only the lines that the head keeps. What it stops ignoring is applied."""
-        in_head = {file.path: file for file in head_files if has_ignore_name(file.path) and stat.S_ISREG(file.mode)}
-        for file in ignores:
-            if not stat.S_ISREG(file.mode):
-                yield file
-            elif new := in_head.get(file.path):
-                kept = set(self._store.blob(new.id).splitlines())
-                lines = (line if line in kept else b"" for line in self._store.blob(file.id).splitlines())
-                yield file._replace(id=str(self._store.repository.create_blob(b"\n".join(lines))))
 
     def _load_set(self, files: Sequence[FileEntry], ignores: Sequence[FileEntry]) -> DocumentSet:
         """Load the documents in `files`, using the ignore files `ignores`, from the base, in place of their own."""

@@ -52,6 +52,15 @@ def test_a_takeover_and_its_revert_pass(harness):
     assert check(harness, {}, delete=(*IGNORE, *declare_sync())) == ([], [("site", "access-1")])
 
 
+def test_an_ignore_line_in_other_words_still_hides_its_files(harness):
+    (path,) = IGNORE
+    draft = path.rpartition("/")[0] + "/drafts/notes.yaml"
+    harness.accept({path: "drafts/\n", draft: "not: a manifest\n"}, by="adm")
+    head = harness.head({path: "/drafts/*.yaml\n"}, signer=harness.team["adm"])
+
+    assert check_pull(harness.order(head)).errors == 0
+
+
 @pytest.mark.parametrize("ignore", [None, "drafts/\n"], ids=["file deleted", "line removed"])
 def test_the_preview_of_a_revert_removes_no_configuration(harness, ignore):
     harness.accept(dict.fromkeys(IGNORE, "drafts/\nconfigs/\n") | declare_sync(), by="adm")
