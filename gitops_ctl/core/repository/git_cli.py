@@ -13,7 +13,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.system.full_disk import find_full_disk
+from gitops_ctl.core.system.full_disk import find_full_disk, find_mount_point
 
 SIGNING_HINT: Final = "check the git settings gpg.format and user.signingKey; SSH signatures need ssh-keygen"
 
@@ -123,7 +123,8 @@ def _run_git(
         message = f"git {command} failed: {reason}"
         # Git often leaves out why it could not write, as in "unable to write new index file".
         if disk := find_full_disk([directory]):
-            _remove_unfinished_objects(directory)
+            if disk == find_mount_point(directory):
+                _remove_unfinished_objects(directory)
             then = f"; {hint}" if hint and hint != SIGNING_HINT else ""
             hint = f"free space on the disk at {disk}{then}"
             raise Refused(message, code=ErrorCode.DISK_SHORT, subject=disk, hint=hint)
