@@ -82,10 +82,8 @@ def consent_waiting(*, only: tuple[str, ...], no_check: bool, directory: Path, t
 
 def _show_waiting(work: WaitingWork, kinds: Collection[str]) -> Iterator[ConfigAnnotation]:
     """Print what waits for these kinds of consent, and yield the annotations that give them."""
-    if "outage" in kinds and (report := work.judge_outages()).held:
-        echo(*report.describe())
-        for version, text in report.consents.items():
-            yield ConfigAnnotation(version.path, version.name, ANNOTATION_ALLOW_OUTAGE, text)
+    if "outage" in kinds:
+        yield from _show_outages(work)
 
     plans = list(work.list_plans())
     for consent, risk in (row for kind, row in _PLAN_CONSENTS.items() if kind in kinds):
@@ -94,6 +92,22 @@ def _show_waiting(work: WaitingWork, kinds: Collection[str]) -> Iterator[ConfigA
         for plan in own:
             annotation = CONSENT_ANNOTATION_BY_TYPE[plan.consent]
             yield ConfigAnnotation(plan.version.path, plan.version.name, annotation, plan.digest)
+
+
+def _show_outages(work: WaitingWork) -> Iterator[ConfigAnnotation]:
+    report = work.judge_outages()
+    if report.held:
+        echo(*report.describe())
+        consents = report.consents
+    else:
+        consents = dict(work.list_kept_consents())
+        for version, text in consents.items():
+            echo(
+                f"{version.device}: the write was held for {text.partition(';')[0]}, which cannot be judged at present"
+            )
+
+    for version, text in consents.items():
+        yield ConfigAnnotation(version.path, version.name, ANNOTATION_ALLOW_OUTAGE, text)
 
 
 def _show_plans(plans: Sequence[WaitingPlan], risk: str) -> None:

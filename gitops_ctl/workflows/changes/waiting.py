@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import ConsentType
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -42,12 +43,14 @@ class LiveFleet:
 
     Attributes:
         root: the commit of the trust root.
+        accepted: the newest commit that the controller has accepted.
     """
 
     configs: Mapping[NamespacedName, JsonObject]
     samples: Mapping[str, Mapping[str, DeviceSample]]
     statuses: Mapping[str, Mapping[str, SwitchStatus]]
     root: str
+    accepted: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +87,8 @@ async def fetch_live_fleet(
     configs = {NamespacedName.from_object(item): item for item in found}
     samples = {name: await fetch_samples(client, name) for name in sorted({key.namespace for key in configs})}
     statuses = {name: await fetch_statuses(client, name, sources) for name in samples}
-    return LiveFleet(configs, samples, statuses, root=get_str(followed[0], "spec", "trust", "root", "commit"))
+    root = get_str(followed[0], "spec", "trust", "root", "commit")
+    return LiveFleet(configs, samples, statuses, root, get_str(followed[0], "status", "accepted", "revision"))
 
 
 async def _read_once_planned(clock: Clock, read: Callable[[], Awaitable[list[JsonObject]]]) -> list[JsonObject]:
@@ -152,6 +156,16 @@ class WaitingWork:
             )
             answers.append(judge.judge_commit(self._fleet.statuses[namespace], root=self._fleet.root))
         return NetworkReport(self.files, self._head, answers, checkout=self._checkout.path)
+
+    def list_kept_consents(self) -> Iterator[tuple[ConfigVersion, str]]:
+        """Yield the consents to outages that the controller asks for HEAD. It remembers those that no sample shows now."""
+        if self._head != self._fleet.accepted:
+            return
+        for key, version in self._versions.items():
+            config = self._fleet.configs[key]
+            for due in LiveConfig(config).grant.due_consents or ():
+                if due.annotation == ANNOTATION_ALLOW_OUTAGE and self._is_live(config, version):
+                    yield version, due.value
 
     def _is_enforced(self, version: ConfigVersion) -> bool:
         return get_str(self.files.read_object(version), "spec", "driftPolicy") == "revert"

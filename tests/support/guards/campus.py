@@ -5,7 +5,8 @@ import shutil
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, INVENTORY, IOSXE_CONFIG, SYNC, Resource
+from gitops_ctl.api.names import DEVICE_RECORDS
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, GIT_SOURCE, INVENTORY, IOSXE_CONFIG, SYNC, Resource
 from tests.support.guards.losses import Loss, create_again, delete, erase_status, list_objects
 
 SETTLE_S = 330
@@ -53,6 +54,11 @@ INPUTS: dict[str, Loss] = {
     "GitSource": _replace(GIT_SOURCE),
     "clone": _delete_clone,
     "manager's volume": _while_manager_is_down(_delete_clone),
+    "samples": erase_status(DEVICE, "healthObservation"),
+    "samples, unseen": _while_manager_is_down(erase_status(DEVICE, "healthObservation")),
+    "records of the switches": _while_manager_is_down(delete(CONFIG_MAP, DEVICE_RECORDS)),
+    "neighbor's configuration": delete(IOSXE_CONFIG, "access-2"),
+    "neighbor's CiscoDevice": delete(DEVICE, "access-2", force=True),
     "CiscoDevice status": erase_status(DEVICE),
     "configuration status": erase_status(IOSXE_CONFIG),
     "configuration": delete(IOSXE_CONFIG),

@@ -67,12 +67,22 @@ def format_consent(outages: Iterable[Consequence], config: JsonObject, *, parent
     return f"{' '.join(_list_names(outages))}; spec {_digest_spec(config)}; after {parent[:12]}"
 
 
+def repeat_consent(text: str, spec_digest: str, *, parent: str) -> str:
+    """Return a consent to the same outages as `text`, for the spec with this digest."""
+    return f"{text.partition('; spec ')[0]}; spec {spec_digest}; after {parent[:12]}"
+
+
+def list_consented(text: str) -> frozenset[str]:
+    """Return the outages that a consent names."""
+    return frozenset(text.partition("; spec ")[0].split())
+
+
 def read_terms(old: JsonObject, new: JsonObject, *, is_signed: bool = True) -> WriteTerms:
     """Return the terms of the write that takes a device from the configuration `old` to `new`."""
     text = get_consent(new)
-    names, _, rest = text.partition("; spec ")
+    rest = text.partition("; spec ")[2]
     is_valid = is_signed and text not in ("", get_consent(old)) and rest.partition(";")[0] == _digest_spec(new)
-    return WriteTerms(is_guarded(new), frozenset(names.split() if is_valid else ()))
+    return WriteTerms(is_guarded(new), list_consented(text) if is_valid else frozenset())
 
 
 def join_terms(terms: Iterable[tuple[str, WriteTerms]]) -> dict[str, WriteTerms]:

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
-from typing import NamedTuple, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 import structlog
 from msgspec import structs
@@ -29,6 +29,7 @@ from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_conse
 from gitops_ctl.devices.config.outages.expected_routes import list_expected_routes
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
+from gitops_ctl.devices.config.outages.kept import JudgedNetwork, KeptHolds
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
 from gitops_ctl.devices.config.outages.text import describe_commit, describe_obstacle, describe_outages
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
@@ -39,6 +40,8 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 OpenStore: TypeAlias = Callable[[AcceptedRevision], AbstractContextManager[ObjectStore]]
+
+_NO_SAMPLE: Final = DeviceSample()
 
 log = structlog.get_logger(__name__)
 
@@ -80,6 +83,13 @@ class _Inputs:
         return build_network_cabling(self.samples, list_declared_cables(self.graph, identities))
 
 
+class _Answer(NamedTuple):
+    holds: Mapping[str, OutageHold]
+    mutual: Sequence[MutualWrites]
+    routes: Mapping[str, tuple[ExpectedRoute, ...]]
+    harmful: Mapping[str, frozenset[str]]
+
+
 @dataclass(slots=True)
 class _Memory:
     """The last inputs of one network with their answer by the name of the configuration, and what was read for it."""
@@ -88,6 +98,7 @@ class _Memory:
     holds: Mapping[str, OutageHold] = field(default_factory=dict)
     mutual: Sequence[MutualWrites] = ()
     routes: Mapping[str, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
+    harmful: Mapping[str, frozenset[str]] = field(default_factory=dict)
     circles: dict[frozenset[tuple[ConfigVersion, str]], list[Sequence[str]]] = field(default_factory=dict)
     cache: FileCache = field(default_factory=FileCache)
 
@@ -104,6 +115,7 @@ class OutageGuard:
         self._documents = documents
         self._memories: dict[tuple[NamespacedName, str], _Memory] = {}
         self._routes: dict[NamespacedName, tuple[ExpectedRoute, ...]] = {}
+        self._kept: dict[tuple[NamespacedName, str], KeptHolds] = defaultdict(KeptHolds)
 
     def get_expected_routes(self) -> Mapping[NamespacedName, tuple[ExpectedRoute, ...]]:
         """Return what the network check expects of each write that the last `read_holds` has judged."""
@@ -128,17 +140,26 @@ class OutageGuard:
             # Nothing is held unless a guarded device lacks its spec. That spares an idle fleet all further work.
             behind = [member for member in members if _may_lack_spec(*member)]
             revision = self._revisions.get(source)
-            if revision is None or not any(declared.holds_outages for _, declared in behind):
+            if revision is None:
+                continue
+            if not any(declared.holds_outages for _, declared in behind):
+                if not fleet.absent:
+                    self._kept.pop((source, namespace), None)
                 continue
 
             inputs = _collect_inputs(fleet, revision, namespace, members, behind=behind, graph=graph)
             memory = self._memories[source, namespace]
             await self._answer(memory, inputs, revision)
-            held = {**dict(hold_until_planned(memory.mutual, behind)), **memory.holds}
-            if memory.holds:
-                held |= dict(name_written(memory.holds, members))
-                held |= dict(hold_until_written(memory.holds, behind))
-                finishing = list_finishing(memory.holds, members, await self._find_circles(memory, members, revision))
+            samples = {item.device: inputs.samples.get(item.device, _NO_SAMPLE) for item in inputs.versions}
+            judged = JudgedNetwork(memory.holds, memory.harmful, samples)
+            kept = self._kept[source, namespace]
+            outages = kept.keep(judged, members, behind=behind)
+            unsampled = kept.wait_for_samples(judged, behind, fleet.now)
+            held = {**dict(hold_until_planned(memory.mutual, behind)), **unsampled, **outages}
+            if outages:
+                held |= dict(name_written(outages, members))
+                held |= dict(hold_until_written(outages, behind))
+                finishing = list_finishing(outages, members, await self._find_circles(memory, members, revision))
                 held = {name: hold for name, hold in held.items() if name not in finishing}
             holds |= {NamespacedName(namespace, name): hold for name, hold in held.items()}
             self._routes |= {NamespacedName(namespace, name): own for name, own in memory.routes.items()}
@@ -149,7 +170,7 @@ class OutageGuard:
         earlier = memory.inputs
         if inputs != earlier and (earlier is None or memory.holds or not inputs.is_rest_of(earlier)):
             answer = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
-            memory.holds, memory.mutual, memory.routes = answer
+            memory.holds, memory.mutual, memory.routes, memory.harmful = answer
             memory.inputs = inputs
             memory.circles = {}
 
@@ -173,9 +194,7 @@ class OutageGuard:
             due = judge_network(NetworkFiles(store, self._documents, memory.cache), question).due
             return [circle.devices for circle in plan_order(due, held=()).mutual] if due else []
 
-    def _judge(
-        self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision
-    ) -> tuple[dict[str, OutageHold], Sequence[MutualWrites], dict[str, tuple[ExpectedRoute, ...]]]:
+    def _judge(self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision) -> _Answer:
         behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
             files = NetworkFiles(store, self._documents, cache)
@@ -188,7 +207,9 @@ class OutageGuard:
         for version in judgement.unjudged:
             log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
         cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
-        return holds, judgement.order.mutual, routes
+        terms = judgement.due.terms if judgement.due else {}
+        harmful = {new.name: terms[new.device].consented for _, new in judgement.harmful}
+        return _Answer(holds, judgement.order.mutual, routes, harmful)
 
 
 def _collect_inputs(

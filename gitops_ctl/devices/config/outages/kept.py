@@ -1,0 +1,142 @@
+"""Keeps an outage held while a sample that it was judged from is missing. No I/O.
+
+The judge sees no outage behind a switch that is silent, or whose sample was lost. That must not release a held commit.
+"""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
+
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import sort_names
+from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
+from gitops_ctl.devices.config.outages.begun import Holds, Members
+from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, list_consented, repeat_consent
+from gitops_ctl.devices.consequences.cabling import DeviceSample
+from gitops_ctl.devices.model.routes import ObservedRouting
+
+_SAMPLE_WAIT: Final = timedelta(minutes=30)
+"""Longer than the worker takes to read every switch. One that has no sample by then may never have had one."""
+
+_PORTS: Final = "ports"
+_ROUTES: Final = "routes"
+_Evidence = set[tuple[str, str]]
+"""Each is a device and what is known of it: its `_PORTS`, its `_ROUTES`, or the name of a port that has a neighbor."""
+
+
+class JudgedNetwork(NamedTuple):
+    """The judge's answer for one network, and what it has read.
+
+    Attributes:
+        harmful: by configuration whose write may make something worse, the outages that its valid consent names.
+        samples: of each device that Git declares, also of one that has none.
+    """
+
+    holds: Holds
+    harmful: Mapping[str, Collection[str]]
+    samples: Mapping[str, DeviceSample]
+
+
+@dataclass(slots=True)
+class _HeldCommits:
+    """The last holds of some commits by configuration, and all that was known at any time since they began."""
+
+    holds: dict[str, OutageHold] = field(default_factory=dict)
+    evidence: _Evidence = field(default_factory=set)
+
+
+class KeptHolds:
+    """Remembers the outage holds of one network. A new manager takes them from the grants."""
+
+    def __init__(self) -> None:
+        self._held: dict[tuple[str, ...], _HeldCommits] = {}
+        self._has_read_grants = False
+        self._unsampled_since: datetime | None = None
+
+    def wait_for_samples(self, judged: JudgedNetwork, behind: Members, now: datetime) -> Holds:
+        """Return the new objects that wait for samples. Their hold may have been lost together with those."""
+        resumed = {config.key.name: declared.device for config, declared in behind if config.resumes}
+        causes = {device for name, device in resumed.items() if name in judged.harmful}
+        unsampled = {device for device, sample in judged.samples.items() if not (sample.is_read or sample.neighbors)}
+        if not causes or not unsampled - causes:
+            self._unsampled_since = None
+            return {}
+
+        self._unsampled_since = self._unsampled_since or now
+        if now - self._unsampled_since >= _SAMPLE_WAIT:
+            return {}
+        message = f"waiting for the network worker to read the neighbors of {format_list(sort_names(unsampled))}"
+        return dict.fromkeys(resumed, OutageHold(message, reason=GrantReason.PLAN_PENDING))
+
+    def keep(self, judged: JudgedNetwork, members: Members, *, behind: Members) -> Holds:
+        """Return the judge's holds, and the earlier ones that it has dropped while evidence is missing."""
+        if not self._has_read_grants:
+            self._read_grants(judged, behind)
+        if not (self._held or judged.holds):
+            return {}
+
+        evidence = _list_evidence(judged.samples)
+        declarations = {config.key.name: declared for config, declared in behind}
+        present = {config.key.name for config, _ in members}
+        kept: dict[str, OutageHold] = {}
+        for commits, held in list(self._held.items()):
+            lost = {device for device, _ in held.evidence - evidence if device in judged.samples}
+            if lost and _is_unanswered(held.holds, judged, present):
+                names = held.holds.keys() & declarations.keys()
+                kept |= {name: _build_hold(held.holds[name], declarations[name], lost) for name in names}
+            else:
+                del self._held[commits]
+
+        current = {name: hold for name, hold in judged.holds.items() if hold.commits}
+        for name, hold in current.items():
+            self._held.setdefault(hold.commits, _HeldCommits()).holds[name] = hold
+        for held in self._held.values():
+            held.evidence |= evidence
+        return {**judged.holds, **kept, **current}
+
+    def _read_grants(self, judged: JudgedNetwork, members: Members) -> None:
+        """Take the stored holds that the judge no longer finds. The ports of any device may have been their cause."""
+        self._has_read_grants = True
+        for config, _ in members:
+            grant = config.grant
+            if grant is None or not grant.outage_commits or config.key.name in judged.holds:
+                continue
+            due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
+            hold = OutageHold("", grant.outage_commits, next(due, ""), is_behind=bool(grant.waits_behind))
+            self._held.setdefault(hold.commits, _HeldCommits()).holds[config.key.name] = hold
+        for held in self._held.values():
+            held.evidence = {(device, _PORTS) for device in judged.samples}
+
+
+def _list_evidence(samples: Mapping[str, DeviceSample]) -> _Evidence:
+    evidence: _Evidence = set()
+    for device, sample in samples.items():
+        if sample.is_read:
+            evidence.add((device, _PORTS))
+        if sample.routing != ObservedRouting():
+            evidence.add((device, _ROUTES))
+        # A neighbor misses a silent switch before the sample of that switch says so.
+        evidence.update((device, item.port) for item in sample.neighbors if not item.announcement.is_host)
+    return evidence
+
+
+def _is_unanswered(holds: Holds, judged: JudgedNetwork, present: Collection[str]) -> bool:
+    """Return True if a write that has caused these holds is neither reverted nor consented to."""
+    for name, hold in holds.items():
+        if hold.consent and name in judged.harmful and not list_consented(hold.consent) <= set(judged.harmful[name]):
+            return True
+    # Nothing is known of a configuration while its object is missing.
+    return any(hold.consent and name not in present for name, hold in holds.items())
+
+
+def _build_hold(earlier: OutageHold, declared: DeclaredConfig, lost: Collection[str]) -> OutageHold:
+    commits = format_list([commit[:12] for commit in earlier.commits], limit=2)
+    message = (
+        f"commit {commits} would cause an outage, and is judged again once the ports and neighbors of "
+        f"{format_list(sort_names(lost))} are known again; or else revert it, or run `{CONSENT_COMMAND}` and sign the change"
+    )
+    consent = earlier.consent and repeat_consent(earlier.consent, declared.spec_digest, parent=declared.commit or "")
+    return earlier._replace(message=message, consent=consent)

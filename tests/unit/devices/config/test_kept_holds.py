@@ -1,0 +1,75 @@
+"""An outage stays held while a sample that it was judged from is missing."""
+
+from datetime import UTC, datetime, timedelta
+from types import SimpleNamespace
+
+import pytest
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant
+from gitops_ctl.api.fields import DueConsent
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
+from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
+from gitops_ctl.devices.config.outages.kept import JudgedNetwork, KeptHolds
+from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
+from gitops_ctl.devices.model.neighbors import Announcement, NeighborRole
+from tests.support.devices.config.fleet import key
+
+COMMITS = ("c" * 40,)
+OUTAGE = "access:vlan-10"
+CONSENT = f"{OUTAGE}; spec sha256:1; after cccccccccccc"
+HOLDS = {"dist": OutageHold("", COMMITS, CONSENT), "core": OutageHold("", COMMITS)}
+UNANSWERED = {"dist": ()}
+READ = DeviceSample(is_read=True)
+UPLINK = READ._replace(neighbors=(PortNeighbor("Gi1/0/3", Announcement("access", NeighborRole.NETWORK, "", ())),))
+SAMPLES = {"core": READ, "dist": UPLINK, "access": READ}
+SILENT = SAMPLES | {"access": DeviceSample()}
+
+
+def keep(kept, holds, harmful, samples, *, grant=None):
+    declared = DeclaredConfig(spec_digest="sha256:2", commit="d" * 40)
+    members = [(SimpleNamespace(key=key(name), grant=grant), declared) for name in HOLDS]
+    return kept.keep(JudgedNetwork(holds, harmful, samples), members, behind=members)
+
+
+@pytest.mark.parametrize(
+    ("harmful", "samples", "is_held"),
+    [
+        pytest.param(UNANSWERED, SILENT, True, id="a switch is not read"),
+        pytest.param(UNANSWERED, SAMPLES | {"dist": READ}, True, id="a neighbor is gone"),
+        pytest.param({"dist": ("other:vlan-10",)}, SILENT, True, id="a consent to another outage"),
+        pytest.param(UNANSWERED, SAMPLES, False, id="the judge knows as much as before"),
+        pytest.param(UNANSWERED, {"core": READ, "dist": UPLINK}, False, id="the switch is retired"),
+        pytest.param({"dist": (OUTAGE,)}, SILENT, False, id="a consent"),
+        pytest.param({}, SILENT, False, id="a revert"),
+    ],
+)
+def test_a_hold_that_the_judge_drops_stays_only_while_evidence_is_missing(harmful, samples, is_held):
+    kept = KeptHolds()
+    assert keep(kept, HOLDS, UNANSWERED, SAMPLES) == HOLDS
+    assert keep(kept, {}, harmful, samples).keys() == (HOLDS.keys() if is_held else set())
+
+
+def test_a_switch_that_was_silent_before_the_hold_keeps_nothing_held():
+    kept = KeptHolds()
+    keep(kept, HOLDS, UNANSWERED, SILENT)
+    assert keep(kept, {}, UNANSWERED, SILENT) == {}
+
+
+def test_a_new_manager_keeps_the_stored_hold_and_asks_for_a_consent_to_the_present_spec():
+    due = DueConsent(annotation=ANNOTATION_ALLOW_OUTAGE, value=CONSENT)
+    grant = Grant(generation=1, state="Waiting", outage_commits=COMMITS, due_consents=(due,))
+    hold = keep(KeptHolds(), {}, UNANSWERED, SILENT, grant=grant)["dist"]
+    assert (hold.commits, hold.consent) == (COMMITS, f"{OUTAGE}; spec sha256:2; after dddddddddddd")
+
+
+@pytest.mark.parametrize(
+    ("resumes", "samples", "minutes", "is_waiting"),
+    [("Owner", SILENT, 29, True), ("Owner", SILENT, 30, False), ("Owner", SAMPLES, 0, False), (None, SILENT, 0, False)],
+)
+def test_a_new_object_waits_for_samples_that_may_have_been_lost_with_its_hold(resumes, samples, minutes, is_waiting):
+    kept = KeptHolds()
+    judged = JudgedNetwork({}, UNANSWERED, samples)
+    behind = [(SimpleNamespace(key=key("dist"), resumes=resumes), DeclaredConfig(device="dist"))]
+    start = datetime(2026, 2, 1, tzinfo=UTC)
+    kept.wait_for_samples(judged, behind, start)
+    assert bool(kept.wait_for_samples(judged, behind, start + timedelta(minutes=minutes))) == is_waiting
