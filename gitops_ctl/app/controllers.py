@@ -23,7 +23,7 @@ from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.verdicts.caches import CachedKind
 from gitops_ctl.app.verdicts.controller import VerdictController
-from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.app.wiring.shared import STALE_CHECK_MODULE, SharedDependencies
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
@@ -50,7 +50,6 @@ from gitops_ctl.trust.provenance import AcceptedRevisions
 from gitops_ctl.workflows.follow.judge import WatchedConfig, trim_object
 
 PULL_CHECK_MODULE = "gitops_ctl.app.checks.pull_request"
-STALE_CHECK_MODULE = "gitops_ctl.app.checks.stale_files"
 
 
 @dataclass(frozen=True, slots=True)

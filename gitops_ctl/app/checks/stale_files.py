@@ -12,8 +12,10 @@ from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, truncate
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.sandbox.limits import apply_limits, die_with_parent
 from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.git.source.checks.child_limits import MAPPED_BYTES, NICENESS
 from gitops_ctl.git.source.resolved_files import MAX_CACHE_BYTES, StaleReport, StaleRequest
+from gitops_ctl.workflows.changes.data_commits import find_data_commits
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import find_stale_in_tree
 from gitops_ctl.workflows.projects.trees import open_commit_tree
@@ -26,6 +28,9 @@ def check_commit(request: StaleRequest) -> StaleReport:
     """
     cache = msgspec.json.decode(request.cache, type=ResolveCache) if request.cache else ResolveCache(validates=False)
     with ObjectStore.open(Path(request.repository)) as store:
+        if request.held_files:
+            suspect = SuspectCommit(request.commit, request.held_files, request.held_interfaces)
+            return StaleReport((), data_commits=find_data_commits(store, suspect, cache))
         stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)
     messages = tuple(truncate(item.message, limit=MESSAGE_LIMIT) for item in stale[:LIST_LIMIT])
     configs = tuple(name for item in stale for name in item.configs)[:MAX_STALE_CONFIGS]

@@ -8,11 +8,12 @@ from gitops_ctl.api.cisco.config_kinds import CONFIG_MODELS
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.app.iosxe_inventory import TopologyInventory
 from gitops_ctl.app.on_demand import run_together
-from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.app.wiring.shared import STALE_CHECK_MODULE, SharedDependencies
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.devices.config.controller import ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforcement
 from gitops_ctl.devices.config.earlier_objects import EarlierObjects
+from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.devices.config.outages.guard import OutageGuard
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.controller import ManagedTopologyController
@@ -20,6 +21,7 @@ from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.controller import RolloutController, RolloutOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
+from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
 from gitops_ctl.trust.provenance import AcceptedRevision
@@ -127,9 +129,22 @@ def _list_deleted_keys(
     return list_deleted_keys(shared.reader.open_store, revision, enforcements)
 
 
+async def _find_data_commits(
+    shared: SharedDependencies, revision: AcceptedRevision, suspect: SuspectCommit
+) -> tuple[str, ...]:
+    request = StaleRequest(
+        str(revision.store_path), suspect.commit, held_files=suspect.files, held_interfaces=suspect.interfaces
+    )
+    with shared.clones.lease_path(revision.store_path):
+        report = await StaleSandbox(STALE_CHECK_MODULE).find_stale_files(request)
+    return report.data_commits if report else ()
+
+
 def _build_configs(shared: SharedDependencies, topology: ManagedTopologyController) -> ConfigController:
     """Build the controller of device configurations, and tell `topology` which Secrets its workers need."""
-    guard = OutageGuard(shared.revisions, shared.reader.open_store, shared.reader.documents)
+    guard = OutageGuard(
+        shared.revisions, shared.reader.open_store, shared.reader.documents, partial(_find_data_commits, shared)
+    )
     deps = ConfigDependencies(
         client=shared.client,
         revisions=shared.revisions,

@@ -12,6 +12,8 @@ from gitops_ctl.kube.runtime.events import Emit, EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
+STALE_CHECK_MODULE = "gitops_ctl.app.checks.stale_files"
+
 
 @dataclass(frozen=True, slots=True)
 class SharedDependencies:

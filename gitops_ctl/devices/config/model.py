@@ -401,6 +401,7 @@ class OutageHold(NamedTuple):
         commits: those that would cause the outage that needs a consent, newest first.
         consent: the value of the annotation that gives it; empty if this configuration has none to give.
         is_behind: its spec is from a later commit than those.
+        data_commits: the ones to name and to revert. They differ if `commits` have only resolved the data of others.
     """
 
     message: str
@@ -408,6 +409,7 @@ class OutageHold(NamedTuple):
     consent: str = ""
     reason: str = GrantReason.CONSENT_REQUIRED
     is_behind: bool = False
+    data_commits: tuple[str, ...] = ()
 
 
 class Pace(NamedTuple):

@@ -39,11 +39,16 @@ class StaleRequest:
 
     `repository` is the path of a clone. `cache` comes from the source's last report, so that only changed devices are
     resolved.
+
+    With `held_files`, it asks instead which commits had changed the data of those files before `commit` resolved it.
+    `held_interfaces` are where the outages of that change have their causes.
     """
 
     repository: str
     commit: str
     cache: str = ""
+    held_files: tuple[str, ...] = ()
+    held_interfaces: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,11 +56,13 @@ class StaleReport:
     """The result of a check for stale generated files: one message for each directory that has any.
 
     `cache` is opaque to the manager, which passes it to the next check. `configs` names the stale configurations.
+    `data_commits` answers a request with `held_files`.
     """
 
     messages: tuple[str, ...]
     cache: str = ""
     configs: tuple[str, ...] = ()
+    data_commits: tuple[str, ...] = ()
 
 
 FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | None]]

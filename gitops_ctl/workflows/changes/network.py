@@ -12,6 +12,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.declared_cables import list_declared_cables
 from gitops_ctl.devices.config.outages.consent import has_window_consent
+from gitops_ctl.devices.config.outages.data_commits import SuspectCommit, list_suspects
 from gitops_ctl.devices.config.outages.files import FileSummary, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
 from gitops_ctl.devices.config.outages.status import SwitchStatus
@@ -33,7 +34,8 @@ class NetworkAnswer:
         versions: the configurations of the devices that it names.
         guarded: the outages that need a consent.
         held: those of them that have none, and that the change adds or waits for.
-        inherited: the names of those that the controller holds already, and `inherited_commits` their commits.
+        inherited: the names of those that the controller holds already.
+        inherited_suspects, added_suspects: the commits behind those, and behind the other held ones.
         consents: for each configuration that has to consent, the annotation that releases the other ones.
         list_edits: what the change does to the access lists that are applied.
         waits: by device, the other writes that it waits for. `obstacles` says why some of those cannot go now.
@@ -46,7 +48,8 @@ class NetworkAnswer:
     held: Sequence[Consequence] = ()
     consents: Mapping[ConfigVersion, str] = field(default_factory=dict)
     inherited: Collection[str] = ()
-    inherited_commits: Sequence[str] = ()
+    inherited_suspects: Sequence[SuspectCommit] = ()
+    added_suspects: Sequence[SuspectCommit] = ()
     held_devices: Collection[str] = ()
     waits: Mapping[str, WriteWait] = field(default_factory=dict)
     obstacles: Mapping[str, str] = field(default_factory=dict)
@@ -107,7 +110,8 @@ class DraftJudgement:
             held=held,
             consents=draft.format_consents(lambda _version: self.history, without=inherited),
             inherited=inherited,
-            inherited_commits=self._list_inherited_commits({item.name for item in held}),
+            inherited_suspects=self._list_inherited_suspects({item.name for item in held}),
+            added_suspects=list_suspects(draft, [item for item in held if item.name not in inherited]),
             held_devices=self.held_devices,
             waits=self.waits,
             obstacles=draft.obstacles,
@@ -126,8 +130,8 @@ class DraftJudgement:
     def _causes(self, item: Consequence) -> bool:
         return any(cause.device in self.devices for cause in item.causes)
 
-    def _list_inherited_commits(self, names: Collection[str]) -> list[str]:
-        return self.accepted.list_commits([item for item in self.accepted.held if item.name in names])
+    def _list_inherited_suspects(self, names: Collection[str]) -> list[SuspectCommit]:
+        return list_suspects(self.accepted, [item for item in self.accepted.held if item.name in names])
 
 
 def _list_stopped(judgement: NetworkJudgement) -> set[str]:

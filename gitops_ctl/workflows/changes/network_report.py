@@ -11,6 +11,7 @@ from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.next_steps import build_revert
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
+from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.text import describe_obstacle, describe_outages
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
@@ -22,9 +23,11 @@ from gitops_ctl.devices.consequences.text import describe_consequences
 from gitops_ctl.devices.model.interfaces import shorten_interface
 from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.git.source.checks.previews import PictureLink
+from gitops_ctl.workflows.changes.data_commits import find_data_commits
 from gitops_ctl.workflows.changes.network import NetworkAnswer
 from gitops_ctl.workflows.changes.places import PlaceFinder
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, open_resolve_cache
 
 
 class NetworkReport:
@@ -47,6 +50,7 @@ class NetworkReport:
     ) -> None:
         self._files = files
         self._answers = answers
+        self._checkout = checkout
         self._list_edits = [edit for answer in answers for edit in answer.list_edits]
         self._places = PlaceFinder(
             files, commit, (item for answer in answers for item in answer.versions), updates, checkout
@@ -84,6 +88,7 @@ class NetworkReport:
                 "Held: nothing of this change is written until a signed consent names the outage. "
                 f"Once it is committed, `{CONSENT_COMMAND}` writes one."
             )
+            yield from self._describe_carried()
         if consented := sorted(guarded - {item.name for item in self.held}):
             yield f"Consent given: this change accepts the outage of {format_list(consented)}."
         if any(item.level is Level.OUTAGE and item.name not in guarded for item in self.consequences):
@@ -95,8 +100,27 @@ class NetworkReport:
     def _describe_inherited(self) -> Iterator[str]:
         """Name the commits that the change waits behind. Their outage is not its author's to accept."""
         devices = format_list(sort_names(name for answer in self._answers for name in answer.held_devices))
-        commits = [commit for answer in self._answers for commit in answer.inherited_commits]
+        suspects = [item for answer in self._answers for item in answer.inherited_suspects]
+        commits = [commit for item in suspects for commit in self._find_data_commits(item) or (item.commit,)]
         yield f"Held: the write of {devices} waits behind the outage of an earlier change:"
+        yield from self._describe_earlier(list(dict.fromkeys(commits)))
+
+    def _describe_carried(self) -> Iterator[str]:
+        """Name the commits whose unresolved data brings an outage into the change."""
+        suspects = [item for answer in self._answers for item in answer.added_suspects]
+        found = (commit for item in suspects for commit in self._find_data_commits(item) if commit != item.commit)
+        if commits := list(dict.fromkeys(found)):
+            yield "An outage comes from data that an earlier commit changed without resolving it:"
+            yield from self._describe_earlier(commits)
+
+    def _find_data_commits(self, suspect: SuspectCommit) -> tuple[str, ...]:
+        known = ResolveCache(validates=False)
+        if self._checkout is not None:
+            with open_resolve_cache(self._checkout) as cache:
+                known.results.update(cache.results)
+        return find_data_commits(self._files.store, suspect, known)
+
+    def _describe_earlier(self, commits: Sequence[str]) -> Iterator[str]:
         for commit in map(self._files.store.commit, commits):
             subject = commit.message.partition("\n")[0]
             yield f"  {commit.id[:12]} {subject} ({commit.author.name})"

@@ -26,6 +26,7 @@ from gitops_ctl.devices.config.outages.begun import (
     name_written,
 )
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, get_consent
+from gitops_ctl.devices.config.outages.data_commits import DataCommits, FindDataCommits
 from gitops_ctl.devices.config.outages.expected_routes import list_expected_routes
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
@@ -101,6 +102,7 @@ class _Memory:
     harmful: Mapping[str, frozenset[str]] = field(default_factory=dict)
     circles: dict[frozenset[tuple[ConfigVersion, str]], list[Sequence[str]]] = field(default_factory=dict)
     cache: FileCache = field(default_factory=FileCache)
+    data_commits: DataCommits = field(default_factory=DataCommits)
 
 
 class OutageGuard:
@@ -109,7 +111,14 @@ class OutageGuard:
     It reads what Git declares, and not the live specs. So it knows all of a commit while the Sync still applies it.
     """
 
-    def __init__(self, revisions: AcceptedRevisions, open_store: OpenStore, documents: DocumentCache) -> None:
+    def __init__(
+        self,
+        revisions: AcceptedRevisions,
+        open_store: OpenStore,
+        documents: DocumentCache,
+        find_data_commits: FindDataCommits,
+    ) -> None:
+        self._find_data_commits = find_data_commits
         self._revisions = revisions
         self._open_store = open_store
         self._documents = documents
@@ -150,6 +159,9 @@ class OutageGuard:
             inputs = _collect_inputs(fleet, revision, namespace, members, behind=behind, graph=graph)
             memory = self._memories[source, namespace]
             await self._answer(memory, inputs, revision)
+            if await memory.data_commits.search(self._find_data_commits, revision):
+                memory.inputs = None  # the holds name other commits now
+                await self._answer(memory, inputs, revision)
             samples = {item.device: inputs.samples.get(item.device, _NO_SAMPLE) for item in inputs.versions}
             judged = JudgedNetwork(memory.holds, memory.harmful, samples)
             kept = self._kept[source, namespace]
@@ -169,7 +181,7 @@ class OutageGuard:
         """Put the answer into `memory`. Writes that were all found free stay so while they are carried out."""
         earlier = memory.inputs
         if inputs != earlier and (earlier is None or memory.holds or not inputs.is_rest_of(earlier)):
-            answer = await asyncio.to_thread(self._judge, memory.cache, inputs, revision)
+            answer = await asyncio.to_thread(self._judge, memory, inputs, revision)
             memory.holds, memory.mutual, memory.routes, memory.harmful = answer
             memory.inputs = inputs
             memory.circles = {}
@@ -194,19 +206,19 @@ class OutageGuard:
             due = judge_network(NetworkFiles(store, self._documents, memory.cache), question).due
             return [circle.devices for circle in plan_order(due, held=()).mutual] if due else []
 
-    def _judge(self, cache: FileCache, inputs: _Inputs, revision: AcceptedRevision) -> _Answer:
+    def _judge(self, memory: _Memory, inputs: _Inputs, revision: AcceptedRevision) -> _Answer:
         behind = {item.version: item for item in inputs.behind}
         with self._open_store(revision) as store:
-            files = NetworkFiles(store, self._documents, cache)
+            files = NetworkFiles(store, self._documents, memory.cache)
             question = _build_question(inputs, revision, store)
             judgement = judge_network(files, question)
             holds = dict(_list_overtaking(files, inputs))
-            holds |= dict(_list_holds(judgement, question, behind, store))
+            holds |= dict(_list_holds(judgement, question, behind, store, memory.data_commits))
             routes = list_expected_routes(judgement)
 
         for version in judgement.unjudged:
             log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
-        cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
+        memory.cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
         terms = judgement.due.terms if judgement.due else {}
         harmful = {new.name: terms[new.device].consented for _, new in judgement.harmful}
         return _Answer(holds, judgement.order.mutual, routes, harmful)
@@ -301,6 +313,7 @@ def _list_holds(
     question: NetworkQuestion,
     behind: Mapping[ConfigVersion, _BehindConfig],
     store: ObjectStore,
+    data_commits: DataCommits,
 ) -> Iterator[tuple[str, OutageHold]]:
     """Yield each configuration that waits, by its name."""
     due: dict[str, list[ConfigVersion]] = defaultdict(list)
@@ -317,11 +330,13 @@ def _list_holds(
     for hold in judgement.holds:
         commits = tuple(judgement.list_commits(hold.outages))
         outage = describe_outages(hold.outages)
-        names = format_list([describe_commit(store, commit) for commit in commits], limit=2)
+        named = data_commits.list_commits(judgement, hold.outages)
+        names = format_list([describe_commit(store, commit) for commit in named], limit=2)
         for version in (version for device in hold.devices for version in due[device]):
             is_later = judgement.is_behind(version.device, commits)
             message = _describe_later(outage, names) if is_later else _describe_hold(outage, names, void_reason)
-            yield version.name, OutageHold(message, commits, consents.get(version, ""), is_behind=is_later)
+            consent = consents.get(version, "")
+            yield version.name, OutageHold(message, commits, consent, is_behind=is_later, data_commits=named)
 
     for device, wait in judgement.order.waits.items():
         for version in due[device]:

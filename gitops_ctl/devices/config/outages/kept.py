@@ -133,7 +133,7 @@ def _is_unanswered(holds: Holds, judged: JudgedNetwork, present: Collection[str]
 
 
 def _build_hold(earlier: OutageHold, declared: DeclaredConfig, lost: Collection[str]) -> OutageHold:
-    commits = format_list([commit[:12] for commit in earlier.commits], limit=2)
+    commits = format_list([commit[:12] for commit in earlier.data_commits or earlier.commits], limit=2)
     message = (
         f"commit {commits} would cause an outage, and is judged again once the ports and neighbors of "
         f"{format_list(sort_names(lost))} are known again; or else revert it, or run `{CONSENT_COMMAND}` and sign the change"

@@ -198,6 +198,10 @@ def list_last_changes(fleet: FleetState, holders: Collection[str], namespace: st
 
     If those are not known, each configuration counts that its device lacks.
     """
+    # No grant records a commit that changed only the data.
+    if not any(config.grant and not _list_recorded(config.grant).isdisjoint(holders) for config in fleet.configs):
+        holders = ()
+
     changes = set()
     for config in fleet.configs:
         declaration = fleet.declarations.get(config.key)

@@ -67,7 +67,7 @@ class GrantBuilder:
             default_check_mode=declaration.has_default_check_mode or None,
             expected_routes=self._choose_routes(config, decision),
             sibling_keys=self._claims.list_sibling_keys(config) or None,
-            outage_commits=(hold.commits[:MAX_EARLIER_COMMITS] or None) if hold else None,
+            outage_commits=((hold.data_commits or hold.commits)[:MAX_EARLIER_COMMITS] or None) if hold else None,
             waits_behind=(hold.is_behind or None) if hold else None,
             due_consents=list_due_consents(self._fleet, config, decision, halt) or None,
             wait_reason=wait_reason or None,

@@ -400,7 +400,9 @@ def _wrap_note(line: str) -> list[str]:
     """A forge does not wrap a code block. A command stays on one line, so that it can be copied."""
     if line.startswith("gitops-ctl "):
         return [line]
-    return textwrap.wrap(line, _BLOCK_WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
+    joined = re.sub(r"`git [^`]*`", lambda command: command[0].replace(" ", "\N{NO-BREAK SPACE}"), line)
+    parts = textwrap.wrap(joined, _BLOCK_WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
+    return [part.replace("\N{NO-BREAK SPACE}", " ") for part in parts]
 
 
 def _format_change_block(group: DeviceChanges) -> str:

@@ -4,6 +4,7 @@ from contextlib import nullcontext
 from dataclasses import replace
 from datetime import UTC, datetime
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pygit2
 import pytest
@@ -84,7 +85,9 @@ class GuardedStar(StarRepository):
         )
         revision = SimpleNamespace(source=SOURCE, commit=self.head)
         # A new guard each time: nothing may rest on what a manager remembers.
-        own = guard.OutageGuard({SOURCE: revision}, lambda _revision: nullcontext(self.store), DocumentCache())
+        own = guard.OutageGuard(
+            {SOURCE: revision}, lambda _revision: nullcontext(self.store), DocumentCache(), AsyncMock(return_value=())
+        )
         return {name.name: hold for name, hold in (await own.read_holds(fleet, "")).items()}
 
     async def list_reasons(self, **options):

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.app.checks import pull_request
 from gitops_ctl.app.checks.stale_files import check_commit
-from gitops_ctl.app.controllers import STALE_CHECK_MODULE
+from gitops_ctl.app.wiring.shared import STALE_CHECK_MODULE
 from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
