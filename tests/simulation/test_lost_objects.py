@@ -14,7 +14,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.campus.guarded_site import CONSENT, CUT, GuardedSite
 from tests.support.devices.campus.network import SWITCHES
-from tests.support.devices.campus.system import NAMESPACE, open_campus_system
+from tests.support.devices.campus.system import NAMESPACE, mark_silent_nodes, open_campus_system
 from tests.support.simulation.loop import LoopClock
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
@@ -210,9 +210,12 @@ def test_the_record_is_made_from_the_status_and_follows_a_rename_and_a_retiremen
     # The campus finds a switch by its name.
     connect = site.system.connections.open
     site.system.connections.open = lambda to: connect(replace(to, name="dist-1") if to.name == "north" else to)
+    site.commit(dist_1=CUT)
     site.run("device", "rename", "dist-1", "north", "--keep-hostname", "--yes")
     site.finish_deletions()
-    assert (site.list_waits(), site.is_cut) == ({}, False)
+    assert (site.list_waits(), site.is_cut) == ({"north": "PlanPending"}, False)
+    site.call(lambda client: mark_silent_nodes(client, ["north"]))
+    assert (site.list_waits(), site.is_cut) == ({"north": "ConsentRequired"}, False)
 
     site.run("device", "retire", "access-1", "--yes")
     site.finish_deletions()

@@ -12,7 +12,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, OutageHold
 from gitops_ctl.devices.config.outages.begun import Holds, Members
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, list_consented, repeat_consent
 from gitops_ctl.devices.consequences.cabling import DeviceSample
@@ -58,10 +58,12 @@ class KeptHolds:
 
     def wait_for_samples(self, judged: JudgedNetwork, behind: Members, now: datetime) -> Holds:
         """Return the new objects that wait for samples. Their hold may have been lost together with those."""
-        resumed = {config.key.name: declared.device for config, declared in behind if config.resumes}
+        renamed = {own.key.name: own.device.name for own, _ in behind if own.former_name and not own.written_commits}
+        resumed = renamed | {config.key.name: declared.device for config, declared in behind if config.resumes}
         causes = {device for name, device in resumed.items() if name in judged.harmful}
         unsampled = {device for device, sample in judged.samples.items() if not (sample.is_read or sample.neighbors)}
-        if not causes or not unsampled - causes:
+        # Until its own sample, the neighbors of a renamed switch do not know it as theirs.
+        if not causes or not (unsampled - causes or unsampled & causes & set(renamed.values())):
             self._unsampled_since = None
             return {}
 
@@ -73,8 +75,9 @@ class KeptHolds:
 
     def keep(self, judged: JudgedNetwork, members: Members, *, behind: Members) -> Holds:
         """Return the judge's holds, and the earlier ones that it has dropped while evidence is missing."""
-        if not self._has_read_grants:
-            self._read_grants(judged, behind)
+        # A new object gets the grant of its record, whenever it is created.
+        unread = [(config, own) for config, own in behind if not self._has_read_grants or _is_from_record(config)]
+        self._read_grants(judged, unread)
         if not (self._held or judged.holds):
             return {}
 
@@ -106,9 +109,12 @@ class KeptHolds:
                 continue
             due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
             hold = OutageHold("", grant.outage_commits, next(due, ""), is_behind=bool(grant.waits_behind))
-            self._held.setdefault(hold.commits, _HeldCommits()).holds[config.key.name] = hold
-        for held in self._held.values():
-            held.evidence = {(device, _PORTS) for device in judged.samples}
+            ports = {(device, _PORTS) for device in judged.samples}
+            self._held.setdefault(hold.commits, _HeldCommits(evidence=ports)).holds[config.key.name] = hold
+
+
+def _is_from_record(config: ConfigState) -> bool:
+    return config.resumes is not None and config.grant is not None and config.grant.commit is None
 
 
 def _list_evidence(samples: Mapping[str, DeviceSample]) -> _Evidence:

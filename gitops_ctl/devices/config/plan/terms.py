@@ -49,7 +49,7 @@ class GrantBuilder:
         halt = secret_halt or self._choose_halt(config, decision, commit)
         wait_reason = find_wait_reason(self._fleet, config) if decision.reason == GrantReason.SUPERSEDED else ""
 
-        return Grant(
+        grant = Grant(
             generation=config.generation,
             state=decision.state,
             reason=str(decision.reason),
@@ -80,6 +80,13 @@ class GrantBuilder:
             restore=decide_restore_state(config, declaration),
             resumes=config.resumes,
         )
+
+        # The hold from its record stays until the spec of a new object is found in Git, and so can be judged.
+        if config.resumes and commit is None and (earlier := config.grant) and earlier.outage_commits:
+            return grant.model_copy(
+                update={"outage_commits": earlier.outage_commits, "due_consents": earlier.due_consents}
+            )
+        return grant
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
         """Return when the state and the reason began. That times a slot, and a worker's silence."""

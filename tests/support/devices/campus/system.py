@@ -10,7 +10,7 @@ import io
 import json
 import random
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import cache, partial
 from pathlib import Path
@@ -229,7 +229,7 @@ class CampusSystem:
         async with KubeClient(ClusterConfig(_SERVER), component="device-worker-network") as client:
             while (obj := await FakeDeviceWorkers(client, namespace=NAMESPACE).run_pod(_WORKER)) is None:
                 await asyncio.sleep(1)
-            await _mark_silent_nodes(client)
+            await mark_silent_nodes(client, SWITCHES)
             pod = parse_pod(obj)
             self._monkeypatch.setenv(ENV_PACKED_STORAGE, "true" if pod.packs else "false")
             identity = WorkerIdentity(f"system:serviceaccount:{NAMESPACE}:{pod.account}", pod.name, pod.uid)
@@ -290,12 +290,12 @@ class _Forgetful(list):
         """Keep no audit log."""
 
 
-async def _mark_silent_nodes(client: KubeClient) -> None:
+async def mark_silent_nodes(client: KubeClient, names: Iterable[str]) -> None:
     """Do what Kubernetes' node controller does with Nodes that never had a heartbeat. The cabling is read after that."""
     now = to_rfc3339(client.clock.wall())
     ready = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusNeverUpdated"}
     status = {"conditions": [{**ready, "lastHeartbeatTime": now, "lastTransitionTime": now}]}
-    for name in SWITCHES:
+    for name in names:
         await client.patch_merge(f"/api/v1/nodes/{name}", {"status": status}, subresource="status")
 
 

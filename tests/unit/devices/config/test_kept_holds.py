@@ -10,9 +10,10 @@ from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
 from gitops_ctl.devices.config.outages.kept import JudgedNetwork, KeptHolds
+from gitops_ctl.devices.config.plan.device_records import build_record, resume_config
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
 from gitops_ctl.devices.model.neighbors import Announcement, NeighborRole
-from tests.support.devices.config.fleet import key
+from tests.support.devices.config.fleet import FIRST, Fleet, key
 
 COMMITS = ("c" * 40,)
 OUTAGE = "access:vlan-10"
@@ -27,7 +28,7 @@ SILENT = SAMPLES | {"access": DeviceSample()}
 
 def keep(kept, holds, harmful, samples, *, grant=None):
     declared = DeclaredConfig(spec_digest="sha256:2", commit="d" * 40)
-    members = [(SimpleNamespace(key=key(name), grant=grant), declared) for name in HOLDS]
+    members = [(SimpleNamespace(key=key(name), grant=grant, resumes=None), declared) for name in HOLDS]
     return kept.keep(JudgedNetwork(holds, harmful, samples), members, behind=members)
 
 
@@ -69,7 +70,32 @@ def test_a_new_manager_keeps_the_stored_hold_and_asks_for_a_consent_to_the_prese
 def test_a_new_object_waits_for_samples_that_may_have_been_lost_with_its_hold(resumes, samples, minutes, is_waiting):
     kept = KeptHolds()
     judged = JudgedNetwork({}, UNANSWERED, samples)
-    behind = [(SimpleNamespace(key=key("dist"), resumes=resumes), DeclaredConfig(device="dist"))]
+    behind = [(SimpleNamespace(key=key("dist"), resumes=resumes, former_name=""), DeclaredConfig(device="dist"))]
     start = datetime(2026, 2, 1, tzinfo=UTC)
     kept.wait_for_samples(judged, behind, start)
     assert bool(kept.wait_for_samples(judged, behind, start + timedelta(minutes=minutes))) == is_waiting
+
+
+def test_a_hold_that_only_the_record_has_is_kept_until_the_samples_are_back():
+    fleet = Fleet(["dist"])
+    fleet.declare("dist", source=key("repository"), device="dist")
+    fleet.outages = {key("dist"): OutageHold("an outage", (FIRST,), "access:vlan-10; spec sha256:1; after 1")}
+    assert fleet.reconcile() == ["ConsentRequired"]
+    declared = fleet.declarations[key("dist")]
+    record = build_record(fleet.configs["dist"], declared, None)
+
+    kept = KeptHolds()
+    judged = JudgedNetwork({}, {"dist": ()}, {"dist": DeviceSample(), "access": DeviceSample()})
+    assert kept.keep(judged, [], behind=[]) == {}
+
+    # The Sync lists a new object only at the end of its run.
+    fleet = Fleet(["dist"])
+    fleet.configs["dist"] = resume_config(fleet.configs["dist"], record)
+    fleet.declare("dist", problem="no Sync manages it")
+    assert fleet.reconcile() == ["NotDeclared"]
+
+    members = [(fleet.configs["dist"], declared)]
+    assert kept.keep(judged, members, behind=members)["dist"].commits == (FIRST,)
+
+    sampled = judged._replace(samples=dict.fromkeys(judged.samples, DeviceSample(is_read=True)))
+    assert kept.keep(sampled, members, behind=members) == {}
