@@ -90,6 +90,11 @@ def list_text_secrets(configuration: JsonObject) -> Iterator[ConfigLeaf]:
             yield leaf
 
 
+def may_have_text_secret(data_file: str) -> bool:
+    """Return False if `list_text_secrets` finds nothing in any part of a data file."""
+    return "eem" in data_file or _has_signs(data_file)
+
+
 def _has_signs(value: object) -> bool:
     """Return False if nothing in a value can hold a secret. It searches the JSON text, which is much faster than a walk."""
     try:

@@ -129,15 +129,21 @@ def _check_sections(
         yield _report(document, pointer, message, UNSUPPORTED_HINT, "warning")
 
 
+def is_secret_pointer(pointer: str) -> bool:
+    """Return True if the value at a pointer into the data of a controller is a secret."""
+    key = pointer.rpartition("/")[2]
+    # Upstream uses `*_credentials` for the name of a credential, `authorization` for an access level, and
+    # `community` for BGP too.
+    is_secret = is_secret_name(key) and not pointer.endswith(_NOT_SECRET)
+    is_enable_password = key == "enable" and "/cli_credentials/" in pointer
+    return is_secret or is_enable_password
+
+
 def find_literal_secrets(document: ResolvedDocument) -> Iterator[Diagnostic]:
     """Yield a warning for each secret that is written out. It does not quote the value."""
     references = {secret.pointer for secret in document.secrets}
     for pointer, _ in list_origins(document.tree):
-        key = pointer.rpartition("/")[2]
-        # Upstream uses `*_credentials` for the name of a credential, `authorization` for an access level, and
-        # `community` for BGP too.
-        is_secret = is_secret_name(key) and not pointer.endswith(_NOT_SECRET)
-        is_enable_password = key == "enable" and "/cli_credentials/" in pointer
-        if pointer not in references and (is_secret or is_enable_password):
+        if pointer not in references and is_secret_pointer(pointer):
+            key = pointer.rpartition("/")[2]
             problem = _report(document, pointer, f"{key} is a secret, and its value is in Git", _SECRET_HINT, "warning")
             yield replace(problem, code=ErrorCode.PLAIN_SECRET)

@@ -6,17 +6,19 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree_entries import TreeEntry
+from gitops_ctl.core.secret_names import is_secret_name
 from gitops_ctl.devices.config.driver import describe_unusable_driver, read_profile
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
 from gitops_ctl.devices.config.validation.discovery import find_projects
-from gitops_ctl.devices.yang.data.leaves import ConfigLeaf
+from gitops_ctl.devices.yang.data.leaves import ConfigLeaf, walk_leaves
 from gitops_ctl.devices.yang.text_secrets import list_cli_secrets, list_text_secrets
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, is_data_file
+from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.controllers.products import list_file_products, select_device_files
 from gitops_ctl.documents.nac.export import find_source
@@ -33,7 +35,8 @@ from gitops_ctl.documents.pointer import parse_pointer, read_value
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.schemas.own_kinds import check_own_kind
 from gitops_ctl.documents.tree_documents import load_documents
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SECRET
+from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, NETWORK_CONTROLLER_CONFIG, SECRET
+from gitops_ctl.workflows.changes.unresolved_secrets import TEMPLATE_SUFFIXES, list_written_secrets
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, resolve_files
 from gitops_ctl.workflows.projects.stale import is_in_repository
 from gitops_ctl.workflows.projects.trees import RepositoryTree, find_resolved_files
@@ -46,6 +49,7 @@ _REFERENCE_HINT: Final = f'write "{SECRET_PLACEHOLDER}" instead, and refer to a 
 _SOPS_HINT: Final = "encrypt it with SOPS, or take it out of the repository and create it with kubectl"
 
 _VALUE_START: Final = r"(?:^|[-:=,\[])\s*"
+_SECRET_KEY_END: Final = "password|secret|community"  # noqa: S105
 _VALUE_END: Final = r"""["']?(?: *[,}\]]| +#|\s*$)"""
 _PASSWORD: Final = re.compile(
     r"""(?:^[ -]*|^[^#]*?[{,] *)(?P<key>\w*(?:password|secret)): +"""
@@ -59,7 +63,7 @@ _NO_PASSWORDS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class HarmfulValue:
-    """A value that must not enter Git, with its error. `pattern` finds it again in the text of other data."""
+    """A value that must not enter Git, with its error. Text that matches `pattern` has it already."""
 
     problem: Diagnostic
     value: str = field(repr=False)
@@ -67,17 +71,21 @@ class HarmfulValue:
 
 
 def list_in_data(
-    tree: RepositoryTree, edited: Mapping[str, str], updates: Sequence[DirectoryUpdate]
+    tree: RepositoryTree, edited: Mapping[str, str], earlier: Mapping[str, str], updates: Sequence[DirectoryUpdate]
 ) -> Iterator[HarmfulValue]:
-    """Yield the harmful values of the Network as Code data of a tree. `edited` has the text of the changed files."""
-    manifests = set(tree.manifests)
-    data_files = [path for path, text in edited.items() if path in manifests and is_data_file(path, text.encode())]
+    """Yield the harmful values of the Network as Code data of a tree.
+
+    `edited` has the text of the changed files, and `earlier` their text before the change.
+    """
+    # Ignored data counts too: a Sync does not read it, but Git has it.
+    data_files = [path for path, text in edited.items() if is_document_name(path) and is_data_file(path, text.encode())]
     device_files = select_device_files(tree.files, data_files)
     lines = {path: text.splitlines() for path, text in edited.items()}
 
     def describe(message: str, hint: str, value: str, origin: Origin) -> HarmfulValue:
         problem = build_problem(message, origin, code=ErrorCode.PLAIN_SECRET, hint=hint)
-        return HarmfulValue(problem, value, _build_pattern(value, _get_line(lines, problem)))
+        pattern = build_value_pattern(value) if hint == _CLI_HINT else _build_pattern(value, _get_line(lines, problem))
+        return HarmfulValue(problem, value, pattern)
 
     for project in _list_projects(tree, device_files, updates):
         yield from _list_cut(project.problems, lines)
@@ -90,6 +98,14 @@ def list_in_data(
             if found := _find_password(line):
                 key, value = found
                 yield describe(f"{key} is a secret", _ENV_HINT, value, Origin(path, number))
+
+    templates = [path for path in edited if path.endswith(TEMPLATE_SUFFIXES)]
+    for path in (*device_files, *templates):
+        for key, value, origin in list_written_secrets(path, edited[path], earlier.get(path, "")):
+            if key:
+                yield describe(f"{key} holds a secret", _ENV_HINT, value, origin)
+            else:
+                yield describe("a CLI template holds a secret", _CLI_HINT, value, origin)
 
     for path in data_files:
         for product in list_file_products(tree.files, path).intersection(CONTROLLER_PRODUCTS):
@@ -173,21 +189,34 @@ def _get_line(lines: Mapping[str, Sequence[str]], problem: Diagnostic) -> str:
 
 
 def _build_pattern(value: str, line: str) -> str:
-    """Return the pattern that finds a whole value again: under the same key, if it is written out in `line`."""
-    typed = f"[\"']?{re.escape(value)}{_VALUE_END}"
-    key = re.search(rf"""([\w-]+)["']? *: +{typed}""", line)
-    return rf"""(?<![\w-]){re.escape(key[1])}["']? *:\s+{typed}""" if key else f"{_VALUE_START}{typed}"
+    """Return the pattern that finds a whole value under a key that only a secret has, such as its key in `line`.
+
+    Under another key the same word proves nothing: a community has the key `name`, and so has a VLAN.
+    """
+    assigned = rf"""["']? *:\s+["']?{re.escape(value)}{_VALUE_END}"""
+    own = re.search(rf"([\w-]+){assigned}", line)
+    if own and is_secret_name(own[1]):
+        return f"(?:{_SECRET_KEY_END}|{re.escape(own[1])}){assigned}"
+    return f"(?:{_SECRET_KEY_END}){assigned}"
+
+
+def build_value_pattern(value: str) -> str:
+    """Return the pattern that finds a whole value under any key, or on a line of its own."""
+    return f"{_VALUE_START}[\"']?{re.escape(value)}{_VALUE_END}"
 
 
 def list_in_documents(
     store: ObjectStore, path: str, entry: TreeEntry, cache: DocumentCache | None
 ) -> Iterator[HarmfulValue]:
-    """Yield the written-out secrets of the Secrets, devices and device configurations in one version of a file."""
-    for document in load_documents(store, path, entry, (SECRET, DEVICE, *DEVICE_CONFIGS.values()), cache):
+    """Yield the written-out secrets of the Secrets, devices and configurations in one version of a file."""
+    kinds = (SECRET, DEVICE, NETWORK_CONTROLLER_CONFIG, *DEVICE_CONFIGS.values())
+    for document in load_documents(store, path, entry, kinds, cache):
         if document.id.group_kind == SECRET.gvk.group_kind:
             yield from _list_in_secret(document)
         elif document.id.group_kind == DEVICE.gvk.group_kind:
             yield from _list_in_device(document)
+        elif document.id.group_kind == NETWORK_CONTROLLER_CONFIG.gvk.group_kind:
+            yield from _list_in_controller_config(document)
         else:
             yield from _list_in_config(document)
 
@@ -216,6 +245,28 @@ def _list_in_device(document: Document) -> Iterator[HarmfulValue]:
             yield HarmfulValue(replace(document.to_diagnostic(found), severity="error"), value)
 
 
+def _list_in_controller_config(document: Document) -> Iterator[HarmfulValue]:
+    from gitops_ctl.network_controllers.validation.project import is_secret_pointer  # noqa: PLC0415 - loads the adapters
+
+    if document.encrypted:
+        return
+    is_resolved = find_source(document.file, document.tree, kinds=(document.id.kind,)) is not None
+    hint = _ENV_HINT if is_resolved else _REFERENCE_HINT
+    entries = (entry for entry in get_list(document.tree, "spec", "secretRefs") if isinstance(entry, Mapping))
+    references = {f"/{get_str(entry, 'section')}{get_str(entry, 'path')}" for entry in entries}
+
+    # The sections may be below the key of their product.
+    inline = get_object(document.tree, "spec", "source", "inline")
+    product = next((key for key in CONTROLLER_PRODUCTS if key in inline), None)
+    for leaf in walk_leaves(get_object(inline, product) if product else inline):
+        if leaf.pointer in references or not is_secret_pointer(leaf.pointer):
+            continue
+        value = str(leaf.value)
+        if value.lower() not in _NO_PASSWORDS and not _is_filled_in(value):
+            problem = Diagnostic(ErrorCode.PLAIN_SECRET, f"{leaf.path} holds a secret", document.file, hint=hint)
+            yield HarmfulValue(problem, value)
+
+
 def _list_in_config(document: Document) -> Iterator[HarmfulValue]:
     spec = read_device_spec(document.tree, file=document.file)
     is_resolved = find_source(document.file, document.tree) is not None
@@ -223,7 +274,8 @@ def _list_in_config(document: Document) -> Iterator[HarmfulValue]:
     def describe(place: str, hint: str, value: str) -> HarmfulValue:
         problem = Diagnostic(ErrorCode.PLAIN_SECRET, f"{place} of {spec.device} holds a secret", spec.file, hint=hint)
         # An earlier commit may have the value in data that it did not resolve.
-        return HarmfulValue(problem, value, _build_pattern(value, "") if is_resolved else "")
+        pattern = build_value_pattern(value) if hint == _CLI_HINT else _build_pattern(value, "")
+        return HarmfulValue(problem, value, pattern if is_resolved else "")
 
     for leaf in _list_literals(spec.configuration, spec.driver, spec.secrets):
         yield describe(leaf.path, _ENV_HINT if is_resolved else _REFERENCE_HINT, str(leaf.value))

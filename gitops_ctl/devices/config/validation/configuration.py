@@ -123,12 +123,13 @@ def check_literal_secrets(
 def find_secret_leaves(tables: TableSet, configuration: JsonObject) -> Iterator[ConfigLeaf]:
     """Yield each secret value, whether it is written out or comes from a Secret."""
     for key, value in configuration.items():
-        if key in tables.keys and (paths := _list_secret_paths(tables, key)):
+        if key in tables.keys and (paths := list_secret_paths(tables, key)):
             yield from walk_leaves({key: value}, paths.__contains__)
 
 
 @cache
-def _list_secret_paths(tables: TableSet, key: str) -> frozenset[str]:
+def list_secret_paths(tables: TableSet, key: str) -> frozenset[str]:
+    """Return the dotted keys of the secrets below one top-level key."""
     return frozenset(list_secret_leaves(tables, key))
 
 
