@@ -144,9 +144,10 @@ def _list_foreign(checkout: Checkout, carried: Sequence[UnresolvedChange]) -> li
     if not carried:
         return []
 
+    # With `--amend`, Git gives a hook the author of the amended commit. Only the committer is the user.
     identity = ""
     with suppress(Refused):
-        identity = run_git("var", "GIT_AUTHOR_IDENT", directory=checkout.path)
+        identity = run_git("var", "GIT_COMMITTER_IDENT", directory=checkout.path)
 
     def is_own(change: UnresolvedChange) -> bool:
         author = checkout.store.commit(change.commit).author

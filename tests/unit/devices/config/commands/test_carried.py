@@ -115,6 +115,17 @@ def test_a_hook_asks_on_the_terminal(resolved, answer, is_committed):
     assert (done.returncode == 0, not find_stale_in_commit(resolved.root, "HEAD")) == (is_committed, is_committed)
 
 
+def test_the_hook_asks_who_amends_the_commit_of_a_colleague(resolved, monkeypatch):
+    theirs = commit_unresolved(resolved, GROUP, "users", "staff")
+    stage_own_edit(resolved)
+    # This is what Git sets for the hook of `git commit --amend`.
+    monkeypatch.setenv("GIT_AUTHOR_NAME", git("log", "-1", "--format=%an"))
+    monkeypatch.setenv("GIT_AUTHOR_EMAIL", git("log", "-1", "--format=%ae"))
+
+    refused = resolved.run(*HOOK)
+    assert (refused.code, STOPPED in refused.err, theirs[:12] in refused.err) == (1, True, True)
+
+
 def test_the_hook_does_not_ask_for_an_own_change_or_one_that_is_taken_back(resolved):
     commit_unresolved(resolved, GROUP, "users", "staff")
     git("revert", "--no-commit", "HEAD")
