@@ -1,7 +1,7 @@
 """Finds the configuration in a backup of Oxidized or RANCID, or in the log of a terminal. No I/O."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -28,6 +28,8 @@ _IOS_PORT: Final = (
     r"(?i: *int\w* +(?:range +)?(?:(?:g|f|t[ew]|hu)[a-z]* ?[0-9]+(?:/[0-9]+){0,2}|e[a-z]* ?[0-3]/[0-3])(?: ?[-,].*)?$)"
 )
 """The line of a port or a range, as IOS prints it or as people type it."""
+_BANNER: Final = re.compile(r" *banner (?!file )\S+ +(\^C|\S)(.*)")
+"""The first line of a banner, with its delimiter. `banner file` of web authentication has none."""
 _RANCID_SECRET: Final = re.compile(r"!( *[a-z].* <removed>.*)")
 """RANCID turns a line with a secret into a comment."""
 _STATE: Final = re.compile(r"config-register |ntp clock-period ")
@@ -57,7 +59,7 @@ class SavedConfiguration:
         text: its lines, at their line numbers in the file. All other lines are empty. It may hold secrets.
         release: that of its `version` line, or empty.
         platform: one of the profile's platforms, or empty if the text does not tell.
-        is_complete: it has its last line, `end`.
+        is_complete: it has its last line, `end`. One inside a banner does not count.
     """
 
     text: str = field(repr=False)
@@ -96,7 +98,7 @@ def find_configuration(saved: str) -> SavedConfiguration:
         hostname=hostname,
         release=version[1] if version else "",
         platform=next(platforms, ""),
-        is_complete="end" in map(str.lstrip, own),
+        is_complete="end" in map(str.lstrip, own) and not _has_open_banner(outside, banners, span),
     )
 
 
@@ -114,11 +116,20 @@ def split_saved_lines(saved: str) -> list[str]:
 def _list_banner_lines(lines: Sequence[str]) -> Iterator[int]:
     """Yield the position of each line that continues a banner."""
     for start, line in enumerate(lines):
-        if "banner " not in line or (opening := re.match(r" *banner \S+ +(\^C|\S)(.*)", line)) is None:
+        if (opening := _BANNER.match(line)) is None:
             continue
         if opening[1] not in opening[2]:
             ends = (number for number in range(start + 1, len(lines)) if opening[1] in lines[number])
             yield from range(start + 1, next(ends, start) + 1)
+
+
+def _has_open_banner(lines: Sequence[str], banners: Set[int], span: range) -> bool:
+    """Return True if a banner in `span` is never closed. `banners` has the positions of the lines of closed ones."""
+    for number in span:
+        opening = _BANNER.match(lines[number])
+        if opening and opening[1] not in opening[2] and number + 1 not in banners:
+            return True
+    return False
 
 
 def find_other_system(text: str) -> str:

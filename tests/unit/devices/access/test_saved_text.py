@@ -75,6 +75,20 @@ def test_another_system_is_refused(text):
         find_configuration(text)
 
 
+@pytest.mark.parametrize(
+    ("rest", "is_complete"),
+    [
+        ("banner motd ^C\nthe\nend\n", False),
+        ("banner login #the\nend\nof", False),
+        ("banner motd ^C\nthe\nend\n^C\nend\n", True),
+        ("banner motd ^Cthe end^C\nend\n", True),
+        ("parameter-map type webauth global\n banner file flash:a.txt\nend\n", True),
+    ],
+)
+def test_a_text_that_ends_inside_a_banner_is_cut_off(rest, is_complete):
+    assert find_configuration(f"version 17.12\nhostname access-1\n{rest}").is_complete is is_complete
+
+
 def test_a_banner_does_not_make_it_another_system():
     assert find_configuration(TEXT.replace("Authorized use only.", "feature requests: noc@example.net")).is_complete
 
