@@ -169,7 +169,7 @@ def _summarize_backup(backup: Backup) -> TextSummary | str:
         release=profile.release,
         platform=profile.platform,
         switch=add_facts(read_switch(configuration), facts),
-        ports=twin.ports,
+        ports=replace(twin.ports, is_cut_off=not backup.configuration.is_complete),
         left_out=tuple(line for line in twin.left_out if line.path not in read_lines),
         facts=facts,
         configuration=msgspec.Raw(msgspec.json.encode(configuration)),

@@ -8,6 +8,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence, Set
 from dataclasses import replace
+from pathlib import Path
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.codes import ErrorCode
@@ -55,6 +56,10 @@ class _Unusable(Exception):
         self.reason = reason
 
 
+class _PortCutOff(_Unusable):
+    """Raised for a line that may be right, because its port may be in the missing part of a text."""
+
+
 def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
     """Return the cables between the twins, their other neighbors, and the lines that had no effect.
 
@@ -63,6 +68,7 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
     """
     planner = _CablePlanner(twins, sources.listed)
     problems = list(sources.problems)
+    sheets = set(sources.sheets)
     for listed in sorted(sources.listed, key=_rank_line):
         try:
             planner.add(listed)
@@ -70,7 +76,9 @@ def plan_cabling(twins: TwinDirectory, sources: CableSources) -> TwinCabling:
             problems.append(CablingProblem(listed.file, listed.line, error.reason, str(error)))
             if listed.neighbor.source == TABLE and error.reason not in _UNDERSTOOD:
                 planner.keep_links(listed)
-    _require_cables(sources, problems)
+            if isinstance(error, _PortCutOff):  # the backup is at fault, and not the sheet
+                sheets.discard(listed.file)
+    _require_cables(sheets, sources, problems)
     learned = _match_hosts(twins, sources.hosts, problems)
     routings = _match_routings(twins, sources.routings, problems)
 
@@ -135,12 +143,12 @@ def _match_hosts(
     return learned
 
 
-def _require_cables(sources: CableSources, problems: Sequence[CablingProblem]) -> None:
+def _require_cables(sheets: Set[Path], sources: CableSources, problems: Sequence[CablingProblem]) -> None:
     """Refuse a spreadsheet of which no row was understood. Without its cables, an outage would pass for harmless."""
     failed = [item for item in problems if item.reason not in _UNDERSTOOD]
     rows = Counter(item.file for item in (*sources.listed, *sources.planned))
     rows.subtract(item.file for item in failed if item.reason is not ProblemKind.UNREADABLE)
-    for file in sorted(sources.sheets):
+    for file in sorted(sheets):
         if not rows[file]:
             reasons = [f"line {item.line}: {item.message}" for item in sorted(failed) if item.file == file]
             message = "\n".join(("this sheet names switches and their ports, but gives no cable", *reasons[:5]))
@@ -245,6 +253,8 @@ class _CablePlanner:
         if not port:
             raise _Unusable(ProblemKind.NO_PORT, f"the port of {twin} is not given")
         found = self._directory.find_interface(twin, port)
+        if not found and self._twins[twin].is_cut_off:
+            raise _PortCutOff(ProblemKind.NO_PORT, f"the text of {twin} may be cut off before its port {port}")
         if not found:
             raise _Unusable(ProblemKind.NO_PORT, f"the configuration of {twin} has no port {port}")
         if not is_physical_port(found):

@@ -41,6 +41,7 @@ class TwinPorts:
         trunks: the ports that are trunks without PortFast, and so are meant for a switch or router.
         channels: the port channel of each port that is in one.
         discovery: the protocols that it runs, of `cdp` and `lldp`.
+        is_cut_off: its text lacks its end, so the device may have more interfaces.
     """
 
     name: str
@@ -51,6 +52,7 @@ class TwinPorts:
     channels: dict[str, str]
     addresses: tuple[str, ...]
     discovery: frozenset[str]
+    is_cut_off: bool = False
 
 
 class ProblemKind(StrEnum):

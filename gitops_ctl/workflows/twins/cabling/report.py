@@ -7,7 +7,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model.interfaces import shorten_interface
 from gitops_ctl.devices.model.neighbors import NeighborRole
-from gitops_ctl.workflows.twins.cabling.records import TwinCabling, TwinPorts
+from gitops_ctl.workflows.twins.cabling.records import ProblemKind, TwinCabling, TwinPorts
 
 _CABLE_KEYS: Final = ("device", "interface", "neighbor", "remoteInterface")
 _MAX_SHOWN: Final = 20
@@ -27,7 +27,11 @@ def describe_cabling(twins: Sequence[TwinPorts], cabling: TwinCabling) -> Iterat
 
     if alone := list_uncabled(twins, cabling):
         yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a switch off is only a doubt."
-        yield "  Add `show cdp neighbors detail` to the files, or a sheet with the columns device,port,neighbor,neighbor port."
+        cut_off = [twin.name for twin in twins if twin.is_cut_off]
+        if cut_off and any(item.reason is ProblemKind.NO_PORT for item in cabling.problems):
+            yield f"  Save the whole text of {format_list(cut_off)} again, since a cable needs its ports in the backups."
+        else:
+            yield "  Add `show cdp neighbors detail` to the files, or a sheet with the columns device,port,neighbor,neighbor port."
 
     unlinked = []
     for twin in twins:

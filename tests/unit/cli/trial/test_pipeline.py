@@ -143,6 +143,19 @@ def test_a_backup_that_is_cut_off_passes_no_change_that_can_disturb_traffic(fold
     assert (code != 0, f"{name}.cfg" in out.splitlines()[-1]) == (True, True)
 
 
+def test_a_sheet_is_not_blamed_for_the_ports_that_a_cut_off_backup_lacks(folder, run_try):
+    (folder / "cables.csv").write_text("device,port,neighbor,neighbor port\ndist,Te1/0/3,acc,Te1/1/1\n")
+    cut_before(folder / "dist.cfg", "vlan 10")
+    code, out = run_try(*NEW_VLAN)
+    assert (code, "dist: the text lacks its last line" in out) == (0, True)
+
+    code, out = run_try("dist", "no vlan 10", "-o", "json")
+    assert (code, json.loads(out)["cutOff"]) == (1, [str(folder / "dist.cfg")])
+
+    out = run_try()[1]
+    assert ("whole text of dist" in out, "a sheet with the columns" in out) == (True, False)
+
+
 @pytest.mark.parametrize("switches", ["acc", "dist", "global"])
 def test_a_backup_that_is_cut_off_passes_a_new_vlan_and_a_time_server(folder, run_try, switches):
     cut_before(folder / "acc.cfg", "interface ")
