@@ -10,7 +10,7 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.cli.nac.options import report_problems
+from gitops_ctl.cli.nac.options import report_problems, stop_on_errors
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, pluralize
@@ -74,15 +74,25 @@ def report_copies(resolved: ResolvedFiles) -> None:
         echo(f"note: the resolved files in {names} are not updated: they are ignored, and no Sync reads them", err=True)
 
 
-def report_data_problems(checkout: Checkout, updates: Sequence[DirectoryUpdate], *, device: str) -> None:
-    """Print the problems of the data, and exit with code 1 on an error.
+def require_valid_data(checkout: Checkout, updates: Sequence[DirectoryUpdate]) -> None:
+    """If the data has an error, print its problems and exit with code 1."""
+    stop_on_errors(_list_problems(updates), checkout.path)
+
+
+def _list_problems(updates: Sequence[DirectoryUpdate]) -> list[Diagnostic]:
+    return list(dict.fromkeys(problem for update in updates for problem in update.problems))
+
+
+def report_data_warnings(checkout: Checkout, updates: Sequence[DirectoryUpdate], *, device: str) -> None:
+    """Print the warnings of valid data. Call it after the gate, since they take each secret to be in Git already.
 
     Warnings that HEAD has too are only counted. With `device`, only the warnings about that one are shown.
     """
-    problems = list(dict.fromkeys(problem for update in updates for problem in update.problems))
-    if not problems or any(problem.is_error for problem in problems):
-        report_problems(problems, checkout.path)
-    elif device:
+    problems = _list_problems(updates)
+    if not problems:
+        return
+
+    if device:
         _report_own_warnings(checkout, updates, device, len(problems))
     else:
         split = [split_warnings(checkout, update) for update in updates]

@@ -28,9 +28,10 @@ from gitops_ctl.cli.commit.checks import (
     check_draft,
     hold_back_output,
     report_copies,
-    report_data_problems,
+    report_data_warnings,
     require_no_rewrite,
     require_safe_edits,
+    require_valid_data,
     warn_of_overrides,
 )
 from gitops_ctl.cli.commit.outages import ask_for_consents, write_consents
@@ -41,6 +42,7 @@ from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_argum
 from gitops_ctl.cli.commit.removals import choose_removal, report_left
 from gitops_ctl.cli.commit.work_branch import choose_trust_check
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.nac.options import show_problems
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -161,13 +163,9 @@ def commit_change(
         unconfirmed: the devices that from now on take writes which they cannot roll back.
         tree: the working tree, if the caller has read it already to plan its edits.
     """
-    open_draft = partial(
-        _open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree, device=request.device
-    )
+    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree)
     choose = partial(choose_removal, choice=request.deleted_values, may_ask=not request.yes)
-    with _open_previewed(
-        checkout, open_draft, edits, request.target, choose, is_quiet=bool(request.device)
-    ) as previewed:
+    with _open_previewed(checkout, open_draft, edits, request.target, choose, device=request.device) as previewed:
         return _commit_draft(checkout, previewed, request) if previewed else ""
 
 
@@ -205,15 +203,15 @@ def _open_previewed(
     target: ClusterTarget,
     choose: Callable[[Sequence[DeviceDiff]], bool],
     *,
-    is_quiet: bool = False,
+    device: str = "",
 ) -> Iterator[_PreviewedDraft | None]:
     """Yield the checked draft with its preview, or None if it changes nothing.
 
     `choose` says whether the commit is to remove the values that would stay because Git does not own them. With
-    `is_quiet`, the check of the files prints nothing unless it fails.
+    `device`, only the warnings about that one are shown, and the check of the files prints nothing unless it fails.
     """
     with open_draft(edits=edits) as (draft, updates):
-        previewed = _check_and_preview(checkout, draft, updates, target, is_quiet)
+        previewed = _check_and_preview(checkout, draft, updates, target, device)
         lists = _choose_removal_lists(previewed, target.namespace, choose) if previewed else {}
         left = _list_left(checkout, previewed, lists, target.namespace) if previewed else []
         if previewed is None or not (lists or left):
@@ -225,7 +223,7 @@ def _open_previewed(
     files = apply_edits(open_work_tree(checkout.path), edits).files
     answers = plan_leaving(files, left, draft.parent, plan_removals(files, previewed.changed.after, lists))
     with open_draft(edits={**edits, **answers}) as (draft, updates):
-        yield _check_and_preview(checkout, draft, updates, target, is_quiet)
+        yield _check_and_preview(checkout, draft, updates, target, device)
 
 
 def _list_left(
@@ -275,7 +273,6 @@ def _open_draft(
     enforced: Collection[str] | None,
     unconfirmed: Collection[str],
     tree: RepositoryTree | None,
-    device: str = "",
 ) -> Iterator[tuple[CommitDraft, list[DirectoryUpdate]]]:
     """Resolve the data, and yield the unsigned commit with the updates of its resolved files."""
     parent = require_plain_head(checkout)
@@ -288,7 +285,7 @@ def _open_draft(
     if (enforced is None or enforced) and (kept := list_kept_enforced(checkout, tree, resolved)):
         echo(f"note: enforcing stays on for {format_list(kept)}, so that the revert is written", err=True)
         enforced = [*(enforced or ()), *kept]
-    updates = resolve_data(checkout, tree, resolved, enforced=enforced, device=device)
+    updates = resolve_data(checkout, tree, resolved, enforced=enforced)
     paths = [path for update in updates for path in resolved.devices.get(update.target, ())]
     paths += (file.path for update in updates if update.is_for_controller for file in update.files)
     with build_draft(checkout, parent, updates, resolved=paths, rewritten=edits) as draft:
@@ -302,9 +299,8 @@ def resolve_data(
     resolved: ResolvedFiles,
     *,
     enforced: Collection[str] | None,
-    device: str = "",
 ) -> list[DirectoryUpdate]:
-    """Resolve the data of devices and network controllers, print its problems, and return the updates of their files.
+    """Resolve the data of devices and network controllers, print its errors, and return the updates of their files.
 
     Nothing is written. `enforced` names those to write to from now on: empty means all, and None no further one. The
     command ends if the data has an error, or a name in `enforced` is unknown.
@@ -316,7 +312,7 @@ def resolve_data(
         configs = None if enforced is None else [build_object_name(name) for name in enforced]
         updates += plan_controller_updates(tree.files, resolved.controllers, enforced=configs)
     report_copies(resolved)
-    report_data_problems(checkout, updates, device=device)
+    require_valid_data(checkout, updates)
     known = sorted({file.name for update in updates for file in update.files})
     if enforced is not None and not known:
         hint = "start with `gitops-ctl onboard`, or run `gitops-ctl nac resolve PATH --write DIR` once"
@@ -375,21 +371,23 @@ def _add_outage_consents(checkout: Checkout, previewed: _PreviewedDraft, target:
 
 
 def _check_and_preview(
-    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], target: ClusterTarget, is_quiet: bool
+    checkout: Checkout, draft: CommitDraft, updates: Sequence[DirectoryUpdate], target: ClusterTarget, device: str
 ) -> _PreviewedDraft | None:
     """Check the files of an unsigned commit, and work out what it changes. Return None if it changes nothing."""
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
     if not changed.files:
+        report_data_warnings(checkout, updates, device=device)
         echo("Nothing to commit: the data and its resolved files are as in HEAD.")
         print_left_out(draft)
         return None
 
-    require_no_new_value(
-        list_new_values(checkout.store, [draft.parent], draft.tree, updates=updates, cache=checkout.documents)
-    )
+    errors = list_new_values(checkout.store, [draft.parent], draft.tree, updates=updates, cache=checkout.documents)
+    show_problems(errors[1:], checkout.path)  # the refusal has the first
+    require_no_new_value(errors)
+    report_data_warnings(checkout, updates, device=device)
 
     # A consent brings no warning, and the check would list those of all the data.
-    with hold_back_output() if is_quiet or _changes_only_metadata(changed) else nullcontext():
+    with hold_back_output() if device or _changes_only_metadata(changed) else nullcontext():
         check_draft(draft, updates, changed.files)
     require_safe_edits(changed)
     return _build_previewed(checkout, draft, changed, updates, target)

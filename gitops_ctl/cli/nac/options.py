@@ -3,7 +3,7 @@
 import difflib
 import os
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Final
@@ -12,6 +12,7 @@ import click
 
 from gitops_ctl.cli.findings import render_diagnostic
 from gitops_ctl.cli.output import echo
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -37,15 +38,25 @@ product_option = click.option(
 
 
 def load_project(
-    path: Path, *, files: ProjectFiles | None = None, selection: DeviceSelection | None = None
+    path: Path,
+    *,
+    files: ProjectFiles | None = None,
+    selection: DeviceSelection | None = None,
+    warnings: list[Diagnostic] | None = None,
 ) -> ResolvedProject:
     """Resolve the Network as Code project at `path`, and print its problems. An error ends the command.
 
-    The data is also checked against the drivers' mapping tables. `files` stand in for those on disk.
+    The data is also checked against the drivers' mapping tables. `files` stand in for those on disk. If there
+    is no error, the problems are added to a given list of `warnings` instead of being printed.
     """
     checkout = find_checkout(path)
     project = resolve_files(files or DirectoryFiles(checkout), find_root(path), selection=selection)
-    report_problems(validate_project(project), checkout)
+    problems = validate_project(project)
+    if warnings is None:
+        report_problems(problems, checkout)
+    else:
+        stop_on_errors(problems, checkout)
+        warnings.extend(problems)
     return project
 
 
@@ -71,6 +82,22 @@ def show_path(base: Path, path: str) -> str:
 
 def report_problems(problems: Iterable[Diagnostic], base: Path) -> None:
     """Write problems in files below `base` to stderr, and exit with 1 if one is an error."""
+    found = list(problems)
+    show_problems(found, base)
+    if any(problem.is_error for problem in found):
+        raise click.exceptions.Exit(1)
+
+
+def stop_on_errors(problems: Sequence[Diagnostic], base: Path) -> None:
+    """Report the problems of data that is about to be committed, but only if one is an error."""
+    if any(problem.is_error for problem in problems):
+        # The warning about a secret says that it is in Git, and a new one is not.
+        shown = (problem for problem in problems if problem.is_error or problem.code is not ErrorCode.PLAIN_SECRET)
+        report_problems(shown, base)
+
+
+def show_problems(problems: Iterable[Diagnostic], base: Path) -> None:
+    """Write problems in files below `base` to stderr."""
     ordered = sorted(problems, key=lambda problem: not problem.is_error)
     # Errors come last, where the terminal shows them.
     for problem in sorted(ordered[:MAX_SHOWN_PROBLEMS], key=lambda problem: problem.is_error):
@@ -78,8 +105,6 @@ def report_problems(problems: Iterable[Diagnostic], base: Path) -> None:
         sys.stderr.write(f"{render_diagnostic(shown)}\n\n")
     if len(ordered) > MAX_SHOWN_PROBLEMS:
         echo(f"{len(ordered) - MAX_SHOWN_PROBLEMS} more diagnostics are not shown.", err=True)
-    if ordered and ordered[0].is_error:
-        raise click.exceptions.Exit(1)
 
 
 def select_device(project: ResolvedProject, name: str) -> ResolvedDevice:

@@ -17,6 +17,7 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, form
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRODUCT, PRODUCTS
 from gitops_ctl.documents.nac.controllers.products import list_products
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, build_group, sort_keys
@@ -253,7 +254,9 @@ def _resolve_devices(request: _ResolveRequest, staged: StagedFiles | None) -> No
         return
 
     selection = ChangedDevices(InputDigests())
-    project = load_project(path, files=_get_files(staged), selection=selection)
+    # In a hook, the warnings wait until no new value has stopped the commit.
+    warnings: list[Diagnostic] | None = [] if staged and directory else None
+    project = load_project(path, files=_get_files(staged), selection=selection, warnings=warnings)
     if directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=OutputFormat(output or "table"))
     else:
@@ -271,6 +274,7 @@ def _resolve_devices(request: _ResolveRequest, staged: StagedFiles | None) -> No
         plan = plan_resolved_files(project, path, directory, options, _get_files(staged))
         remember_resolved(project, selection.build_digests(), plan, path=path, directory=directory)
         _write_and_report(plan, request, directory, keys, staged)
+        report_problems(warnings or (), find_checkout(path))
 
 
 def _select_group(project: ResolvedProject, names: str) -> JsonObject:

@@ -5,7 +5,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from gitops_ctl.cli.commit.carried import ask_in_hook, note_resolved_head, show_carried
-from gitops_ctl.cli.commit.checks import report_copies, report_data_problems
+from gitops_ctl.cli.commit.checks import report_copies, report_data_warnings, require_valid_data
+from gitops_ctl.cli.nac.options import show_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.nac.export import ExportPlan
@@ -34,7 +35,7 @@ def plan_all(staged: StagedFiles) -> list[DirectoryUpdate]:
 
         updates += plan_controller_updates(staged.tree.files, resolved.controllers, enforced=None)
     report_copies(resolved)
-    report_data_problems(staged.checkout, updates, device="")
+    require_valid_data(staged.checkout, updates)
     return updates
 
 
@@ -52,7 +53,11 @@ def write_plans(
     checkout = staged.checkout
     tree = staged.build_tree(plans)
     parents = staged.list_parents()
-    require_no_new_value(list_new_values(checkout.store, parents, tree, updates=updates, cache=checkout.documents))
+    errors = list_new_values(checkout.store, parents, tree, updates=updates, cache=checkout.documents)
+    show_problems(errors[1:], checkout.path)  # the refusal has the first
+    require_no_new_value(errors)
+
+    report_data_warnings(checkout, updates, device="")
     ask_in_hook(checkout, show_carried(checkout, parents, tree, is_resolved=bool(updates)))
 
     if kept := staged.write(plans, stages=stages):

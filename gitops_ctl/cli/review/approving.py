@@ -12,7 +12,7 @@ from typing import Final
 
 from pygit2.enums import DiffOption, MergeFlag
 
-from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, warn_of_held_documents
+from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, report_data_warnings, warn_of_held_documents
 from gitops_ctl.cli.commit.flow import require_signing_key, resolve_data, show_change
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
 from gitops_ctl.cli.connection import ClusterTarget
@@ -135,6 +135,7 @@ def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[Dir
     """
     tree = open_commit_tree(checkout.store, commit)
     updates = resolve_data(checkout, tree, find_resolved_files(tree), enforced=None)
+    report_data_warnings(checkout, updates, device="")
     if stale := [path for item in updates for path in (*item.plan.created, *item.plan.changed, *item.plan.removed)]:
         message = f"these files would not be what the data resolves to: {format_list(sorted(stale))}"
         raise Refused(message, code=ErrorCode.NAC_RESOLVED_STALE, hint=hint)

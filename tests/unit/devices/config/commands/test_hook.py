@@ -182,6 +182,19 @@ def test_a_first_commit_is_judged_too_and_passes_once_the_data_is_corrected(chec
 
 
 @pytest.mark.ci
+@pytest.mark.parametrize("command", ["nac resolve --staged", "nac resolve --staged nac --write site", "plan"])
+def test_each_new_value_is_reported_once_and_as_an_error(resolved, command):
+    settings = "\n      configuration:\n        system:\n          enable_password: tulip\n          hostname: two #3"
+    resolved.edit(DEVICES, "- name: sw2", f"- name: sw2{settings}")
+    git("add", ".")
+    refused = resolved.run(*command.split())
+
+    found = sorted(re.findall(r"^(error|warning) (\S+)", refused.err, re.MULTILINE))
+    assert found == sorted(("error", code.label) for code in (ErrorCode.PLAIN_SECRET, ErrorCode.VALUE_CUT))
+    assert (refused.code, "warning" in refused.err) == (1, False)
+
+
+@pytest.mark.ci
 def test_a_merge_may_bring_the_secret_of_its_other_parent(resolved):
     git("switch", "-c", "old")
     resolved.write(PASSWORD)
