@@ -27,6 +27,9 @@ MAX_CLI_BLOCK_LENGTH: Final = 60_000
 
 MAX_REMOVALS: Final = 64
 
+ANNOTATION_EARLIER_DATA: Final = f"{CONFIG_GROUP}/earlier-data"
+"""The data that a resolved file had while its device was only compared. The resolver keeps it."""
+
 CONFIG_SECRET_TYPE: Final = f"{CONFIG_GROUP}/secret"
 """The only type of Secret that `secretRefs` may name. A Secret's type is immutable, so no existing Secret can acquire it."""
 

@@ -18,7 +18,7 @@ import click
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
 from gitops_ctl.api.cisco.device import CiscoDevice
-from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config import ANNOTATION_EARLIER_DATA, IOSXEConfig
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_FACTS,
@@ -466,7 +466,7 @@ class ChassisReplacement:
             change.set_field(config, ("spec", "deviceRef", "replacement"), count + 1)
             # They describe the old chassis, and the new object has no record that they were carried out.
             change.set_field(config, ("spec", "removals"), None)
-            for name in (ANNOTATION_TAKES_OVER, *CONSENT_ANNOTATIONS):
+            for name in (ANNOTATION_TAKES_OVER, ANNOTATION_EARLIER_DATA, *CONSENT_ANNOTATIONS):
                 if name in get_object(config.obj, "metadata", "annotations"):
                     change.annotate(config, name, None)
             change.annotate(config, ANNOTATION_RECREATE, live.metadata.uid or None)

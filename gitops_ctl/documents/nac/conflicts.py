@@ -7,6 +7,7 @@ The generated fields are written again from the data, so a conflict in them need
 import re
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config import ANNOTATION_EARLIER_DATA
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
@@ -73,9 +74,12 @@ def check_conflict(data: bytes, *, file: str) -> list[Diagnostic]:
 
 
 def _list_settings(obj: JsonObject) -> dict[str, JsonValue]:
-    return {
+    settings = {
         f"{part}.{key}": value
         for part in ("metadata", "spec")
         for key, value in get_object(obj, part).items()
         if key not in _FROM_DATA
     }
+    annotations = get_object(obj, "metadata", "annotations")
+    by_people = {name: value for name, value in annotations.items() if name != ANNOTATION_EARLIER_DATA}
+    return settings | {"metadata.annotations": by_people}

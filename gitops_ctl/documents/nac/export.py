@@ -64,6 +64,7 @@ class ExportOptions:
         group: the `checks.group` to set in the devices that it lists. Any other file loses its group when its content
             changes.
         reformat: give existing files the layout of new ones.
+        record: given the existing object and the new one, returns that with what it must remember of the change.
     """
 
     namespace: str = ""
@@ -75,6 +76,7 @@ class ExportOptions:
     group: JsonObject = field(default_factory=dict)
     enforces: Callable[[str, str], bool] = lambda _name, _policy: False
     reformat: bool = False
+    record: Callable[[JsonObject, JsonObject], JsonObject] = lambda _existing, document: document
 
 
 @dataclass(slots=True)
@@ -399,6 +401,7 @@ def _build_file(device: ResolvedDevice, target: _Target, options: ExportOptions,
     document: JsonObject = {}
     try:
         document = build_document(device, source=target.source, options=settings, existing=existing)
+        document = options.record(existing, document)
         if not existing:
             return path, document, _format_document(document, device, has_spacing=True)
 

@@ -5,7 +5,8 @@ hook and `commit` all ask here.
 
 A value that an unenforced version had needs an answer until the device has had an enforced version. The status says
 which it has had. For the time before its object existed, as after a rename or in a rebuilt cluster, Git decides: the
-device has had each enforced version that needed no answer, and each that is older than `_LONG_ENFORCED`.
+device has had each enforced version that needed no answer, and each without a record of earlier data that is older than
+`_LONG_ENFORCED`.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -30,7 +31,7 @@ from gitops_ctl.devices.config.explain.removals import judge_removals
 from gitops_ctl.devices.config.grant_reasons import GrantReason, describe_unanswered
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.trust.provenance import AcceptedRevision
-from gitops_ctl.workflows.changes.spec_history import is_enforced, load_versions
+from gitops_ctl.workflows.changes.spec_history import add_recorded, is_enforced, load_versions
 
 if TYPE_CHECKING:
     # `commit` imports this module, and must not load the manager's clients.
@@ -52,8 +53,11 @@ def find_unanswered(store: ObjectStore, commit: str, specs: Sequence[DeclaredSpe
             return True
         return all(map(is_enforced, versions)) and not _is_other_chassis(versions)
 
-    histories = load_versions(store, commit, specs, continues)
-    return {versions[0].spec.id: diff for versions in histories if (diff := _judge_versions(versions))}
+    diffs = {}
+    for versions in load_versions(store, commit, specs, continues):
+        if diff := _judge_versions(add_recorded(versions, is_oldest_written=not continues(versions, commit))):
+            diffs[versions[0].spec.id] = diff
+    return diffs
 
 
 def find_held(
@@ -92,7 +96,9 @@ class _Timeline:
         diffs = {}
         for versions in load_versions(self._store, self._head, self._specs, self._continues):
             key = versions[0].spec.id
-            if diff := _judge_versions(versions, partial(self._predates_object, key)):
+            is_written = is_enforced(versions[-1]) and (key in self._applied or _is_other_chassis(versions))
+            recorded = add_recorded(versions, is_oldest_written=is_written)
+            if diff := _judge_versions(recorded, partial(self._predates_object, key)):
                 diffs[key] = diff
         return diffs
 
@@ -105,6 +111,8 @@ class _Timeline:
             return False
         if applied := self._applied.get(key):
             return self._is_after(commit, applied)
+        if versions[-1].spec.earlier_data is not None:  # an answer would have deleted the record, so age proves nothing
+            return True
         created = self._created.get(key)
         return created is None or self._store.links(commit).time > (created - _LONG_ENFORCED).timestamp()
 

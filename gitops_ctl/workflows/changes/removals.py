@@ -1,11 +1,12 @@
 """Plan the edits of `spec.removals`: the values that a commit chooses to remove, and the items that are done."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Final
 
 import structlog
 
+from gitops_ctl.api.cisco.iosxe_config import ANNOTATION_EARLIER_DATA
 from gitops_ctl.api.names import ANNOTATION_LEAVE_DELETED
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
@@ -17,9 +18,11 @@ from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, re
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.workflows.changes.annotations import ConfigAnnotation, annotate_configs
 
 _POINTER: Final = "/spec/removals"
+_RECORD_POINTER: Final = format_pointer(("metadata", "annotations", ANNOTATION_EARLIER_DATA))
 
 log = structlog.get_logger(__name__)
 
@@ -45,7 +48,8 @@ def plan_removals(
                 text = splice_removal(text, YamlEdit(index, _POINTER, "remove"))
             if removals:
                 text = splice_addition(text, YamlEdit(index, _POINTER, "add", after=list(removals)))
-            edited[spec.file] = text
+            is_answer = any(removal.get("inline") and removal not in spec.removals for removal in removals)
+            edited[spec.file] = _drop_record(text, spec) if is_answer else text
         except SpliceRefused as error:
             error.subject = spec.file
             raise
@@ -53,11 +57,22 @@ def plan_removals(
 
 
 def plan_leaving(
-    files: ProjectFiles, specs: Iterable[DeclaredSpec], parent: str, edited: Mapping[str, bytes]
+    files: ProjectFiles, specs: Sequence[DeclaredSpec], parent: str, edited: Mapping[str, bytes]
 ) -> dict[str, bytes]:
     """Return the `edited` files, and those of `specs` with the answer that their deleted values stay."""
     answers = (ConfigAnnotation(spec.file, spec.name, ANNOTATION_LEAVE_DELETED, parent) for spec in specs)
-    return {**edited, **annotate_configs(answers, lambda path: edited.get(path) or files.read_file(path))}
+    contents = {**edited, **annotate_configs(answers, lambda path: edited.get(path) or files.read_file(path))}
+    for spec in specs:
+        contents[spec.file] = _drop_record(contents.get(spec.file) or files.read_file(spec.file), spec)
+    return contents
+
+
+def _drop_record(text: bytes, spec: DeclaredSpec) -> bytes:
+    """Return a file without the record of deleted values of `spec`, whose question has an answer now."""
+    index = next(item.index for item in list_documents(Path(spec.file), text) if item.id == spec.id)
+    if read_value(text, document=index, pointer=_RECORD_POINTER) is ABSENT:
+        return text
+    return splice_removal(text, YamlEdit(index, _RECORD_POINTER, "remove"))
 
 
 def find_done_removals(

@@ -1,8 +1,13 @@
-"""Read the versions that device configurations had in Git since they were last enforced."""
+"""Read the versions that device configurations had in Git since they were last enforced.
+
+The search ends early at a file that has recorded all that its data has lost. The parts of that record stand for the
+earlier versions.
+"""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import takewhile
+from dataclasses import replace
+from itertools import takewhile, zip_longest
 from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.errors import NotFound
@@ -12,6 +17,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, EarlierSpec, load_configs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
+from gitops_ctl.devices.config.explain.earlier_data import RecordedVersion
 
 _BATCH: Final = 100
 """A rebuilt cluster asks about the whole fleet, whose versions must not be in memory at once."""
@@ -33,16 +39,58 @@ def load_histories(
 ) -> dict[ObjectId, list[EarlierSpec]]:
     """Return the earlier versions of each of `specs`, newest first, up to and including the last enforced one.
 
-    It follows a file that was moved and a device that was renamed. A new configuration has none.
+    It follows a file that was moved and a device that was renamed. A new configuration has only those of its
+    record.
     """
     before = {spec.id: spec for spec in changed.before}
+    specs = list(specs)
     histories: dict[ObjectId, list[EarlierSpec]] = {}
     for spec in specs:
         old = _find_predecessor(spec, before)
         histories[spec.id] = [EarlierSpec(changed.parent, old)] if old else []
 
     _extend(store, _walk_back(store, changed.parent), list(histories.values()), _lacks_enforced)
-    return histories
+    return {spec.id: _add_all_recorded(EarlierSpec(changed.parent, spec), histories[spec.id]) for spec in specs}
+
+
+def _add_all_recorded(new: EarlierSpec, history: list[EarlierSpec]) -> list[EarlierSpec]:
+    """Return `history` with the recorded parts, also those of `new`. Its first version stays the one before `new`."""
+    is_written = bool(history) and is_enforced(history[-1])
+    _, *versions = add_recorded([new, *history], is_oldest_written=is_written)
+    if not versions:
+        return []
+    first = history[0] if history else _build_recorded(new, RecordedVersion({}), None)
+    return [first, *(version for version in versions if version is not first)]
+
+
+def add_recorded(versions: Sequence[EarlierSpec], *, is_oldest_written: bool) -> list[EarlierSpec]:
+    """Return the versions, each followed by the parts of earlier data that it was the first to record.
+
+    Args:
+        is_oldest_written: the device has had the last of `versions`, so that its record has no question left.
+    """
+    found = []
+    for version, older in zip_longest(versions, versions[1:]):
+        found.append(version)
+        if older is None and is_oldest_written:
+            break
+        known = _list_parts(older) if older else ()
+        parts = [part for part in reversed(_list_parts(version)) if part not in known]
+        found += (_build_recorded(version, part, older) for part in parts)
+    return found
+
+
+def _list_parts(version: EarlierSpec) -> Sequence[RecordedVersion]:
+    return version.spec.earlier_data.versions if version.spec.earlier_data else ()
+
+
+def _build_recorded(version: EarlierSpec, part: RecordedVersion, older: EarlierSpec | None) -> EarlierSpec:
+    """Return a part of the record of `version` as a version that was only compared."""
+    # An answer in an enforced version was given after the deletion, so the part must not have it.
+    before = older if is_enforced(version) else version
+    settings = {**(before.spec.settings if before else {}), "driftPolicy": "report"}
+    spec = replace(version.spec, configuration=part.configuration, secrets=part.secrets, settings=settings, removals=())
+    return EarlierSpec(version.commit, spec)
 
 
 def load_versions(
@@ -65,10 +113,16 @@ def _extend(
 ) -> None:
     """Add to each history the versions along `steps`, for as long as it `continues`."""
     for step in steps:
-        histories = [history for history in histories if continues(history, step.child)]
+        histories = [history for history in histories if continues(history, step.child) and not _is_recorded(history)]
         if not histories:
             return
         histories = _add_versions(store, histories, step)
+
+
+def _is_recorded(history: Sequence[EarlierSpec]) -> bool:
+    """Return True if the record of the oldest version has all that still older ones could add."""
+    record = history[-1].spec.earlier_data
+    return record is not None and not is_enforced(history[-1]) and record.is_complete
 
 
 def _lacks_enforced(history: Sequence[EarlierSpec], _commit: str) -> bool:

@@ -2,10 +2,12 @@
 
 import os
 import tempfile
+from dataclasses import replace
 from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.devices.config.explain.deleted_record import record_deleted_values
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
@@ -45,7 +47,7 @@ def plan_resolved_files(
         files or OutputFiles(checkout, directory),
         os.path.relpath(directory, checkout),
         source=Path(os.path.relpath(path.resolve(), directory)).as_posix(),
-        options=options,
+        options=replace(options, record=record_deleted_values),
         has_moved=lambda source: not os.path.exists(directory / source),
     )
 

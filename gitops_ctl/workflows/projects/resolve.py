@@ -6,12 +6,13 @@ be created or removed, it starts again with all devices. Only a result without e
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.devices.config.explain.deleted_record import record_deleted_values
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import ProjectFinding, describe_findings, list_findings
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -129,7 +130,7 @@ def _plan_changed(
         FilesWithout(files, {file.path for file in kept.values()}),
         target.directory,
         source=target.source,
-        options=options,
+        options=replace(options, record=record_deleted_values),
     )
     # A new file takes its namespace from the others, and a first secret its Secret. A surplus file may be a copy.
     gains_secret = any(

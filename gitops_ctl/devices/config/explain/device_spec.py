@@ -19,6 +19,7 @@ from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import read_profile
+from gitops_ctl.devices.config.explain.earlier_data import EarlierData, read_earlier_data
 from gitops_ctl.devices.config.objects import get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
@@ -48,6 +49,7 @@ class DeclaredSpec:
         settings: fields of the spec and consent annotations that are set, as text.
         former_name: the name of the object before its device was renamed.
         removals: the items of `spec.removals`.
+        earlier_data: None if the file has no such record.
     """
 
     id: ObjectId
@@ -61,6 +63,7 @@ class DeclaredSpec:
     driver: str = DEFAULT_DRIVER
     former_name: str = ""
     removals: tuple[JsonObject, ...] = field(default=(), repr=False)
+    earlier_data: EarlierData | None = field(default=None, repr=False)
 
     @property
     def profile(self) -> DeviceProfile:
@@ -112,6 +115,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeclaredSpec:
         declared_profile=get_object(spec, "yangProfile"),
         former_name=get_str(annotations, ANNOTATION_TAKES_OVER).partition("/")[0],
         removals=tuple(get_objects(spec, "removals")),
+        earlier_data=read_earlier_data(annotations),
     )
 
 

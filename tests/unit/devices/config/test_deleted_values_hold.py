@@ -5,6 +5,7 @@ from functools import partial
 
 import pytest
 
+from gitops_ctl.api.cisco.iosxe_config import ANNOTATION_EARLIER_DATA
 from gitops_ctl.api.names import ANNOTATION_LEAVE_DELETED, ANNOTATION_TAKES_OVER
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.store import ObjectStore
@@ -12,6 +13,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.earlier_data import EarlierData, RecordedVersion, pack_versions
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.plan.fleet import plan_grants
@@ -44,10 +46,13 @@ class Manager(Sites):
     def put(self, document, **options):
         super().put(document, created=to_rfc3339(self.now), **options)
 
-    def write(self, policy, vlans, leaves="", former="", **spec):
+    def write(self, policy, vlans, leaves="", former="", deleted=None, **spec):
         inline = {"vlan": {"vlans": [{"id": number} for number in vlans]}}
         config = a_switch_config(self.name, self.name, policy, source={"inline": inline}, **spec)
         annotations = {ANNOTATION_LEAVE_DELETED: leaves, ANNOTATION_TAKES_OVER: former and f"{former}/uid"}
+        if deleted is not None:
+            versions = [RecordedVersion({"vlan": {"vlans": [{"id": number}]}}) for number in deleted]
+            annotations[ANNOTATION_EARLIER_DATA] = EarlierData(packed=pack_versions(versions)).encode()
         config["metadata"]["annotations"] = {name: value for name, value in annotations.items() if value}
         self.sign("bob", {f"app/b/{self.name}.yaml": config} | ({f"app/b/{former}.yaml": None} if former else {}))
 
@@ -197,6 +202,30 @@ async def test_git_decides_for_a_new_object(manager, renew, first, leaves, days,
     manager.declare("revert", [10, 30], leaves)
     manager.now = START + timedelta(days=days, hours=25 if days == 0 else 0)
     renew(manager, [10, 30], leaves=leaves)
+    assert await manager.grant() == reason
+
+
+@pytest.mark.parametrize("deleted", [[20], []], ids=["deleted before enforcing", "deleted with it"])
+async def test_a_rebuilt_cluster_holds_a_device_with_a_record_however_old_the_question_is(manager, deleted):
+    manager.declare("revert", [10], deleted=deleted)
+    manager.declare("revert", [10, 30], deleted=deleted)
+    manager.now += timedelta(days=60)
+    manager.rebuild()
+    assert (await manager.grant(), manager.list_offered()) == (HELD, ["vlan.vlans[id=20]"])
+
+    manager.declare("revert", [10, 30], leaves="1")
+    assert await manager.grant() == FREE
+
+
+@pytest.mark.parametrize(("is_applied", "reason"), [(False, HELD), (True, FREE)])
+async def test_the_record_of_a_squashed_import_holds_a_device_that_was_never_written(tmp_path, is_applied, reason):
+    manager = Manager(tmp_path)
+    manager.declare("revert", [10], deleted=[20])
+    assert (await manager.grant(), manager.list_offered()) == (HELD, ["vlan.vlans[id=20]"])
+    if is_applied:
+        manager.note_applied()
+    manager.write("revert", [10, 30], deleted=[20])
+    manager.declare("revert", [10, 40], deleted=[20])
     assert await manager.grant() == reason
 
 

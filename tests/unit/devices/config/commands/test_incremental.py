@@ -1,10 +1,12 @@
 """An incremental resolve gives the result of a full one, and resolves only the devices whose inputs changed."""
 
 import posixpath
+from dataclasses import replace
 
 import msgspec
 import pytest
 
+from gitops_ctl.devices.config.explain.deleted_record import record_deleted_values
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import ListedFiles
@@ -62,6 +64,7 @@ class Project:
         update = plan_update(self.files, ResolveTarget("", "site"), self.cache, options)
         full = resolve_files(self.files, "")
         source = posixpath.relpath("/", "/site")
+        options = replace(options, record=record_deleted_values)
         plan = (
             ExportPlan() if full.has_errors else plan_export(full, self.files, "site", source=source, options=options)
         )
