@@ -28,7 +28,12 @@ def describe_missing_consents(config: ConfigState, declaration: DeclaredConfig) 
     # The command is the same for all devices, so a change of many needs it only once.
     risks = ", and ".join(_describe_risk(consent, plan, config) for consent in missing)
     notes = "".join(_describe_void(consent, declaration) for consent in missing)
-    return f"the plan {risks}: run `{format_consent_command(missing)}` and sign the change{notes}"
+    message = f"the plan {risks}: run `{format_consent_command(missing)}` and sign the change{notes}"
+
+    # The worker's notes say which secret or login is at stake, and how to do without the consent.
+    if "ManagementChange" in missing and plan.notes:
+        message += f". Note: {'; '.join(plan.notes)}"
+    return message
 
 
 def _describe_risk(consent: ConsentType, plan: PublishedPlan, config: ConfigState) -> str:
@@ -37,7 +42,7 @@ def _describe_risk(consent: ConsentType, plan: PublishedPlan, config: ConfigStat
     if config.lacks_timer:
         advice = get_rollback_advice(config.driver)
         return f"changes management access, and the device offers no confirmed commit ({advice})"
-    return "changes a login, or sends commands for management access, which no rollback covers"
+    return "changes a login, a secret or management access, which no rollback covers"
 
 
 def format_consent(digest: str, config: ConfigState, declaration: DeclaredConfig) -> str:

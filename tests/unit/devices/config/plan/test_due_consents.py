@@ -3,7 +3,10 @@
 import pytest
 
 from gitops_ctl.api import names
+from gitops_ctl.devices.config.explain.lost_secrets import describe_lost_secrets
 from gitops_ctl.devices.config.model import OutageHold, WriteWindow
+from gitops_ctl.devices.drivers.lockouts import describe_lockout
+from gitops_ctl.documents.nac.model import KEPT_SECRET
 from tests.support.devices.config.fleet import DIGEST, FIRST, OTHER_DIGEST, Fleet, a_plan, key
 from tests.support.notify.judged import judge
 
@@ -55,6 +58,14 @@ def test_a_consent_with_a_wrong_value_says_so():
     (consent,) = verdict["consents"]
     assert (consent["value"], consent["given"], consent["file"]) == (SPEC, DIGEST, "devices/a.yaml")
     assert DIGEST in verdict["message"]
+
+
+def test_the_message_of_a_lost_secret_names_it_and_the_way_to_the_earlier_one():
+    fleet = Fleet("a")
+    notes = (describe_lockout(["the server TAC gets another key"]), describe_lost_secrets(["aaa.tacacs.key"]))
+    fleet.set("a", plan=a_plan(consents_needed=("ManagementChange",), notes=notes))
+    message = read_verdict(fleet)["message"]
+    assert [note in message for note in (*notes, KEPT_SECRET)] == [True] * 3
 
 
 def test_all_consents_of_a_write_are_listed_together():
