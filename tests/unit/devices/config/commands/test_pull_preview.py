@@ -123,7 +123,7 @@ async def test_a_needed_consent_is_named_and_can_join_the_pull_request(campus, t
 
     comment = await campus.comment_on(yaml.safe_load(file.read_text()))
     assert "ConsentRequired" not in comment
-    assert "without a rollback" in comment
+    assert "the consent management-change" in comment
     assert "ConsentRequired" in await campus.comment_on(a_config("a", port="other", consent=arguments[2]))
 
 
