@@ -130,6 +130,7 @@ def a_full_config() -> dict[str, Any]:
             "singleUse": True,
             "newSecrets": ["enable/secret@2"],
             "restore": "Released",
+            "resumes": "Owner",
             "earlierCommits": ["a" * 40],
             "commits": [{"commit": "a" * 40, "result": "Applied", "by": "b" * 40, "releasedBy": "c" * 40}],
             "releasedBy": "c" * 40,
@@ -171,6 +172,7 @@ def a_full_config() -> dict[str, Any]:
             "proven": ["BGP 10.0.0.2"],
         },
         "undo": {"generation": 1, "result": "Skipped", "message": "the device was changed again", "at": MOMENT},
+        "inherited": True,
         "ownership": "opaque",
         "attempt": "opaque",
     }
