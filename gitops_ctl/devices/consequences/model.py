@@ -29,7 +29,9 @@ class Effect(StrEnum):
     DNS_LOST = "DnsLost"
     TRAFFIC_LOST = "TrafficLost"
     ROUTE_OUT_LOST = "RouteOutLost"
+    SUBNETS_LOST = "SubnetsLost"
     AAA_LOST = "AaaLost"
+    BGP_LOST = "BgpLost"
     MANAGEMENT_LOST = "ManagementLost"
     LOGIN_LOST = "LoginLost"
     SSH_LOST = "SshLost"
@@ -54,7 +56,12 @@ class Effect(StrEnum):
     NOT_MODELLED = "NotModelled"
 
 
-_NEED_NAMES: Final = {Effect.DHCP_LOST: "dhcp", Effect.DNS_LOST: "dns", Effect.ROUTE_OUT_LOST: "way-out"}
+_NEED_NAMES: Final = {
+    Effect.DHCP_LOST: "dhcp",
+    Effect.DNS_LOST: "dns",
+    Effect.ROUTE_OUT_LOST: "way-out",
+    Effect.SUBNETS_LOST: "subnets",
+}
 """The needs of a VLAN that have a consent of their own."""
 _AAA_NAMES: Final = {"RADIUS": "radius", "TACACS+": "tacacs"}
 """What a consent calls the servers of each protocol."""
@@ -133,6 +140,7 @@ class Consequence(NamedTuple):
         doubt: why this is no outage for certain.
         remedy: what would settle the doubt. Only an unknown that holds a write has one.
         aaa_protocol: that of the `ServerGroup` which the switch loses.
+        subnet: that of hosts whose ports are not known. `device` then has their gateway.
     """
 
     level: Level
@@ -146,6 +154,7 @@ class Consequence(NamedTuple):
     vlan_name: str = ""
     aaa_protocol: str = ""
     remedy: str = ""
+    subnet: str = ""
 
     @property
     def needs_consent(self) -> bool:
@@ -170,6 +179,10 @@ class Consequence(NamedTuple):
                 return "login"
             case Effect.AAA_LOST:
                 return _AAA_NAMES[self.aaa_protocol]
+            case Effect.BGP_LOST:
+                return "bgp"
+            case _ if self.subnet and not self.vlans:
+                return f"{_NEED_NAMES.get(self.effect, 'subnet')}-{self.subnet}"
             case Effect.FAR_END_UNKNOWN:
                 return f"port-{shorten_interface(self.ports[0])}"
             case _:

@@ -26,14 +26,16 @@ _MAX_VLAN_TEXT: Final = 60
 # The subject is the ports if the words name them, and otherwise the switches.
 _EFFECTS: Final = {
     Effect.FORWARDING_STOPS: "{ports} in {vlans} {may}stop{s} forwarding",
-    Effect.GATEWAY_LOST: "{ports} in {vlans} {may}lose{s} {their} gateway {detail}",
+    Effect.GATEWAY_LOST: "{hosts} {may}lose{s} {their} gateway {detail}",
     Effect.WAY_OUT_LOST: "{ports} in {vlans} {may}lose{s} {their} way out through {detail}",
     Effect.CONNECTION_LOST: "{ports} in {vlans} {may}lose{s} {their} gateway along with the path to {detail}",
     Effect.VLAN_LEADS_NOWHERE: "{ports} {moves} to {vlans}, which reaches no known gateway from there",
-    Effect.DHCP_LOST: "{ports} in {vlans} {may}lose{s} DHCP",
-    Effect.DNS_LOST: "{ports} in {vlans} {may}lose{s} DNS",
-    Effect.TRAFFIC_LOST: "{ports} in {vlans} {may}lose{s} all traffic beyond {their} subnet",
-    Effect.ROUTE_OUT_LOST: "{ports} in {vlans} {may}lose{s} {their} way out through {detail}",
+    Effect.DHCP_LOST: "{hosts} {may}lose{s} DHCP",
+    Effect.DNS_LOST: "{hosts} {may}lose{s} DNS",
+    Effect.TRAFFIC_LOST: "{hosts} {may}lose{s} all traffic beyond {their} subnet",
+    Effect.ROUTE_OUT_LOST: "{hosts} {may}lose{s} {their} way out through {detail}",
+    Effect.SUBNETS_LOST: "{hosts} {may}lose{s} {their} traffic to {detail}",
+    Effect.BGP_LOST: "{may}lose{s} {their} last BGP session {detail}",
     Effect.AAA_LOST: "{may}lose{s} {their} {detail} servers",
     Effect.MANAGEMENT_LOST: "{may}lose{s} {their} management{in_vlans}",
     Effect.LOGIN_LOST: "{may}lose{s} {their} logins",
@@ -44,7 +46,7 @@ _EFFECTS: Final = {
     Effect.MST_PATH_LOST: "lose{s} one of {their} paths{in_vlans}; under MST, that is an outage if this link forwards",
     Effect.REDUNDANT_GATEWAY_LOST: "lose{s} one of the gateways of {vlans}",
     Effect.ROUTED_LINK_LOST: "lose{s} a routed link to {detail}",
-    Effect.SUBNET_CUT: "any hosts in {vlans} {may}lose {detail}",
+    Effect.SUBNET_CUT: "any hosts{in_vlans} {may}lose {detail}",
     Effect.NEIGHBOR_LOST: "{may}lose{s} {their} {detail}",
     Effect.ROUTE_LOST: "lose{s} {their} route to {detail}",
     Effect.HELLOS_LOST: "stop{s} hearing the other gateway{in_vlans}, so both become active",
@@ -106,13 +108,17 @@ def describe_effect(group: Sequence[Consequence]) -> str:
     ports = len({(item.device, port) for item in group for port in item.ports})
     vlans = unite(item.vlans for item in group)
     is_doubtful = bool(first.doubt)
-    is_plural = ports != 1 if "{ports}" in template else len({item.device for item in group}) > 1
+    is_about_ports = "{ports}" in template or "{hosts}" in template
+    is_plural = ports != 1 if is_about_ports else len({item.device for item in group}) > 1
     details = list(dict.fromkeys(item.detail for item in group))
+    subnets = format_list(list(dict.fromkeys(item.subnet for item in group)), limit=_NAMED_CAUSES)
+    in_vlans = f" in {_name_vlans(vlans, first.vlan_name)}" if vlans else ""
 
     text = template.format(
         ports=pluralize(ports, "port"),
+        hosts=(pluralize(ports, "port") if ports else f"the hosts of {subnets}") + in_vlans,
         vlans=_name_vlans(vlans, first.vlan_name),
-        in_vlans=f" in {_name_vlans(vlans, first.vlan_name)}" if vlans else "",
+        in_vlans=in_vlans,
         detail=format_list(details, limit=1),
         may="may " if is_doubtful else "",
         s="" if is_plural or (is_doubtful and "{may}" in template) else "s",
