@@ -12,6 +12,7 @@ from gitops_ctl.lab.demo.repository import load_example_documents
 from gitops_ctl.lab.devices.example import EXAMPLE_VERSION
 from gitops_ctl.lab.simulators.gnoi.package import format_image_name
 from gitops_ctl.lab.site.repository import RELEASES
+from gitops_ctl.lab.site.state import SIMULATORS
 from gitops_ctl.server.lab_processes import LabKind, LabProcesses
 from gitops_ctl.server.state import delete_directory
 
@@ -23,7 +24,7 @@ _NAMES: Final[dict[LabKind, str]] = {
     "rehearsal": f"{_OF_SWITCHES} checkout system",
     "controller": "lock password plan.json url tls controller.log",
     "site": (
-        f"{_OF_SWITCHES} checkout earlier system {CLUSTER} talos images mounted sign kubeconfig bin/kubectl "
+        f"{_OF_SWITCHES} checkout earlier system {CLUSTER} {SIMULATORS} mounted sign kubeconfig bin/kubectl "
         "site.json site.lock site.log"
     ),
 }

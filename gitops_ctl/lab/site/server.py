@@ -40,7 +40,7 @@ from gitops_ctl.lab.site.deployer import ValuesDeployer
 from gitops_ctl.lab.site.people import configure_checkout, open_forge, write_kubeconfig
 from gitops_ctl.lab.site.readiness import wait_until_ready
 from gitops_ctl.lab.site.repository import RELEASES, build_switches, build_team, write_site
-from gitops_ctl.lab.site.state import ReadySite, SiteDirectory
+from gitops_ctl.lab.site.state import SIMULATORS, ReadySite, SiteDirectory
 from gitops_ctl.lab.site.webhook import relay_forge_events
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import hold_lock
@@ -67,13 +67,14 @@ async def serve(site: SiteDirectory, *, has_queues: bool) -> None:
 
 async def _run(env: DemoEnvironment, site: SiteDirectory, *, has_queues: bool) -> None:
     """Start all parts, write the ready file, and deploy Cilium's values until cancelled."""
+    (env.home / SIMULATORS).mkdir(mode=0o700, exist_ok=True)
     login = await _start_switches(env, site)
     image_ca = await _serve_images(env, site)
     cluster = await _start_controller(env, image_ca, has_queues=has_queues)
     await cluster.apply(build_secret(DEVICE_NAMESPACE, name, login) for name in site.read_ports())
 
     talos = await env.start_cluster(CLUSTER, build_target_options([item.name for item in list_example_machines()]))
-    machines = TalosMachines(env.home / "talos", clock=env.clock)
+    machines = TalosMachines(env.home / SIMULATORS / "talos", clock=env.clock)
     env.stack.push_async_callback(machines.stop)
     await machines.start(build_machines(), kubeconfig=talos.kubeconfig)
 
@@ -108,7 +109,7 @@ async def _start_switches(env: DemoEnvironment, site: SiteDirectory) -> Mapping[
 
 async def _serve_images(env: DemoEnvironment, site: SiteDirectory) -> Path:
     """Start the image server, write a rollout document for each image, and return the server's CA file."""
-    server = SimulatedFleet(env.home / "images", clock=env.clock)
+    server = SimulatedFleet(env.home / SIMULATORS / "images", clock=env.clock)
     env.stack.push_async_callback(server.stop)
     await server.start((), [release.image for release in RELEASES])
     for release in RELEASES:

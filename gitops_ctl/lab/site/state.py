@@ -5,7 +5,8 @@ keys/        the signing key of each person of the trust policy
 rollouts/    documents that name the site's images, to copy into the checkout
 kubeconfig   the user's access to both clusters; bin/ has kubectl
 system/      the controller's cluster, with the forge
-north/       the Talos cluster's control plane; talos/ has its machines
+north/       the Talos cluster's control plane
+.simulators/ the Talos machines and the image server
 site.json    what the user needs to work there; written once all is ready
 """
 
@@ -13,10 +14,14 @@ import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
+from typing import Final
 
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.lab.devices.state import LabDirectory
 from gitops_ctl.server.state import find_lock_holder
+
+SIMULATORS: Final = ".simulators"
+"""It is deleted whole, so its name is none that a user would choose."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -70,13 +70,13 @@ def test_a_new_site_keeps_the_checkout_of_each_earlier_one_and_none_of_its_other
     assert not list(site.checkout.iterdir())
 
 
-USER_FILES = ("notes.txt", "second-clone/draft", "rollouts/mine.yaml", "keys/colleague", "bin/helm")
+USER_FILES = ("notes.txt", "second-clone/draft", "rollouts/mine.yaml", "keys/colleague", "bin/helm", "images/mine.bin")
 
 
 @pytest.mark.parametrize("command", [("lab", "site"), ("lab", "stop", "site", "--purge")])
 def test_only_the_files_that_the_site_made_are_deleted(site, run_cli, command):
     run_cli("lab", "site")
-    own = ("rollouts/to-17-18-03.yaml", "keys/network-author.pub", "bin/kubectl", "talos/talosconfig")
+    own = ("rollouts/to-17-18-03.yaml", "keys/network-author.pub", "bin/kubectl", ".simulators/hall.json")
     for name in (*USER_FILES, *own):
         (site.path / name).parent.mkdir(exist_ok=True)
         (site.path / name).touch()
