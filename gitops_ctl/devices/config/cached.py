@@ -34,8 +34,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.model import ConfigState, read_hostname
+from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
+from gitops_ctl.devices.config.model import ConfigState, is_success, read_hostname
 from gitops_ctl.devices.config.objects import SILENCE_LIMIT_S, get_driver_name, get_inline, view_config
 from gitops_ctl.devices.config.reasons import NO_ANSWER_REASONS, ConfigReason
 from gitops_ctl.devices.config.wait_reasons import REFUSALS
@@ -148,15 +148,15 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     if failures and failures[0] is writes[0]:
         failed_write = parse_or_none(ApplyRecord, get_json(writes[0]))
 
+    grant = parse_or_none(Grant, get_json(status.grant))
+    outcome = _read_outcome(status, writes, generation)
+    resumes = grant.resumes if grant is not None and not is_success(outcome) else None
+
     # `undo-fleet` takes a harmful commit back from the last changed device first, so it needs this time.
     changed_at = ""
     if config.spec.checks and config.spec.checks.mode == "undo-fleet" and not state.group:
-        changed_at = _find_change_time(writes, generation)
+        changed_at = _find_change_time(writes, generation) or _find_inherited_change_time(grant, outcome)
 
-    grant = parse_or_none(Grant, get_json(status.grant))
-    outcome = _read_outcome(status, writes, generation)
-    is_settled = outcome is not None and outcome.result in ("Applied", "Unchanged")
-    resumes = grant.resumes if grant is not None and not is_settled else None
     if resumes == "Owner" and not status.inherited:
         plan = None  # it lacks the removals of what the earlier object owned
 
@@ -197,6 +197,13 @@ def _digest_content(spec: JsonObject) -> str:
     """
     content = [spec.get(name) or None for name in ("source", "cli", "secretRefs")]
     return digest([*content, spec["removals"]] if spec.get("removals") else content)
+
+
+def _find_inherited_change_time(grant: Grant | None, outcome: Outcome | None) -> str:
+    """Return when a new object found its halted commit on the device. Its undo is still due, or has to be reported."""
+    if grant is None or grant.halt is None or outcome is None or outcome.result != "Unchanged":
+        return ""
+    return outcome.at if grant.resumes or grant.reason in UNDO_REASONS else ""
 
 
 def _is_retry_requested(config: IOSXEConfig) -> bool:

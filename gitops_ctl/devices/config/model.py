@@ -147,7 +147,7 @@ class ConfigState:
     @property
     def is_settled(self) -> bool:
         """True if the current generation was applied to the device, or needed no change."""
-        return self.outcome is not None and self.outcome.result in ("Applied", "Unchanged")
+        return is_success(self.outcome)
 
     @property
     def is_in_sync(self) -> bool:
@@ -231,6 +231,11 @@ class ConfigState:
     def has_failed(self) -> bool:
         """True if the current generation failed or rolled back."""
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
+
+
+def is_success(outcome: Outcome | None) -> bool:
+    """Return True if a spec was applied to the device, or needed no change."""
+    return outcome is not None and outcome.result in ("Applied", "Unchanged")
 
 
 class AbsentConfig(NamedTuple):

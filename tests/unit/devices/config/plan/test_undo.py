@@ -186,6 +186,21 @@ def test_only_an_object_with_the_mode_and_without_a_group_goes_back(checks, goes
     assert bool(trim_config(obj).state.changed_at) is goes_back
 
 
+@pytest.mark.parametrize(
+    ("grant", "goes_back"),
+    [({"resumes": "Owner"}, True), ({"reason": "UndoPending"}, True), ({"reason": "CommitFailed"}, False)],
+)
+def test_a_new_object_whose_device_has_the_harmful_commit_is_still_asked_to_go_back(grant, goes_back):
+    fleet = a_harmed_fleet()
+    fleet.reconcile()
+    status = {
+        "grant": {"generation": 1, "state": "Halted", "halt": fleet.grant("a").halt.to_dict(), **grant},
+        "outcome": {"at": "2026-02-01T00:00:00Z", "generation": 1, "result": "Unchanged"},
+    }
+    obj = a_config("a", metadata={"generation": 1}, checks={"mode": "undo-fleet"}) | {"status": status}
+    assert bool(trim_config(obj).state.changed_at) is goes_back
+
+
 def test_an_undo_in_the_history_is_no_failure_of_the_commit():
     fleet, at = Fleet("a"), "2026-02-01T00:00:00Z"
     change = {"at": at, "generation": 1, "commit": FIRST, "result": "Applied"}
