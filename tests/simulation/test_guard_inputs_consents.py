@@ -105,6 +105,12 @@ def test_an_outage_stays_held_while_the_switch_that_it_would_hit_is_silent(site)
     # Neither a new manager nor a later commit to the same switch ends the hold.
     system.stop_manager()
     system.start_manager()
+    site.edit("dist-1", "int gi1/0/3; no shutdown")
+    assert not site.read_plan()["held"]
+    site.git("reset", "--hard")
+    site.edit("dist-1", f"ntp server {SERVER}")
+    assert site.read_plan()["held"]
+    site.git("reset", "--hard")
     commit(site, "dist-1", f"ntp server {SERVER}")
     assert (list_held(site), site.list_with_server(SERVER)) == ({"dist-1"}, set())
 

@@ -92,7 +92,7 @@ def _summarize_network(report: NetworkReport) -> NetworkImpact | None:
     return NetworkImpact(
         lines=tuple(limit_lines(lines)),
         consent=tuple(limit_lines(list(report.describe_consent()))),
-        is_held=bool(report.held),
+        is_held=report.is_held,
         adds_hold=bool(report.added),
         links=shown,
         link_count=len(links),

@@ -110,7 +110,7 @@ def _write_plan(preview: ChangePreview, form: OutputFormat) -> None:
     data: dict[str, JsonValue] = {
         "consequences": network.to_json() if network else [],
         "accessLists": network.encode_list_edits() if network else [],
-        "held": bool(network and network.held),
+        "held": bool(network and network.is_held),
         "waits": network.encode_waits() if network else [],
         "devices": [encode_diff(diff) for diff in preview.diffs],
         "notes": [line for line in (*preview.caveats, *preview.schedule) if line],

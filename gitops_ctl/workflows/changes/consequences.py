@@ -97,7 +97,9 @@ class NetworkPreviewer:
             own = [[key.name for key in wave if key.namespace == draft.namespace] for wave in waves]
             answers.append(draft.build_answer(own))
         answers += self._list_unjudged([item for answer in answers for item in answer.consequences])
-        if not any(answer.consequences or answer.waits or answer.list_edits for answer in answers):
+        if not any(
+            answer.consequences or answer.waits or answer.list_edits or answer.kept_commits for answer in answers
+        ):
             return None
         return NetworkReport(self.files, self.commit, answers, self.updates, self.checkout)
 

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.outages.consent import has_window_consent
 from gitops_ctl.devices.config.outages.data_commits import SuspectCommit, list_suspects
 from gitops_ctl.devices.config.outages.files import FileSummary, NetworkFiles
 from gitops_ctl.devices.config.outages.judge import NetworkJudgement, NetworkQuestion, judge_network
+from gitops_ctl.devices.config.outages.kept import predict_kept_holds
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait
@@ -36,6 +37,7 @@ class NetworkAnswer:
         held: those of them that have none, and that the change adds or waits for.
         inherited: the names of those that the controller holds already.
         inherited_suspects, added_suspects: the commits behind those, and behind the other held ones.
+        kept_commits: those that the change waits behind, and whose outage no sample shows at present.
         consents: for each configuration that has to consent, the annotation that releases the other ones.
         list_edits: what the change does to the access lists that are applied.
         waits: by device, the other writes that it waits for. `obstacles` says why some of those cannot go now.
@@ -50,6 +52,7 @@ class NetworkAnswer:
     inherited: Collection[str] = ()
     inherited_suspects: Sequence[SuspectCommit] = ()
     added_suspects: Sequence[SuspectCommit] = ()
+    kept_commits: Sequence[str] = ()
     held_devices: Collection[str] = ()
     waits: Mapping[str, WriteWait] = field(default_factory=dict)
     obstacles: Mapping[str, str] = field(default_factory=dict)
@@ -66,6 +69,7 @@ class DraftJudgement:
         unenforced: what the commit would do if it were also written to those that are only compared.
         history: the commit on which a consent would be given.
         released: the other configurations, whose earlier write is held or waits for a person until this commit.
+        kept: the devices that stay held while a sample is missing, with the commits that hold them.
     """
 
     namespace: str
@@ -77,10 +81,11 @@ class DraftJudgement:
     list_edits: Sequence[ListEdit]
     history: str
     released: Sequence[ConfigVersion] = ()
+    kept: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     @property
     def held_devices(self) -> frozenset[str]:
-        return self.devices.intersection(device for hold in self.draft.holds for device in hold.devices)
+        return self.devices & {*self.kept, *(device for hold in self.draft.holds for device in hold.devices)}
 
     @property
     def waits(self) -> dict[str, WriteWait]:
@@ -112,6 +117,7 @@ class DraftJudgement:
             inherited=inherited,
             inherited_suspects=self._list_inherited_suspects({item.name for item in held}),
             added_suspects=list_suspects(draft, [item for item in held if item.name not in inherited]),
+            kept_commits=[commit for device in sorted(self.devices) for commit in self.kept.get(device, ())],
             held_devices=self.held_devices,
             waits=self.waits,
             obstacles=draft.obstacles,
@@ -230,6 +236,7 @@ class NetworkJudge:
             list_edits=self._find_list_edits(edits),
             history=history,
             released=[version for version in free if version.device in was_stopped],
+            kept=predict_kept_holds(statuses, accepted=judge_earlier(accepted), draft=draft),
         )
 
     def _ask(

@@ -37,6 +37,7 @@ class NetworkReport:
         consequences: the worst first.
         held: the outages for which the controller holds the commit.
         added, inherited: those of them that the commit brings, and those of earlier commits that it waits behind.
+        is_held: the commit waits for one of them, or for an earlier one that no sample shows at present.
         consents: for each configuration that has to consent, the annotation that releases the added ones.
     """
 
@@ -59,13 +60,18 @@ class NetworkReport:
         self.held = [item for answer in answers for item in answer.held]
         self.added = [item for answer in answers for item in answer.held if item.name not in answer.inherited]
         self.inherited = [item for answer in answers for item in answer.held if item.name in answer.inherited]
+        self._kept_commits = [commit for answer in answers for commit in answer.kept_commits]
+        self.is_held = bool(self.held or self._kept_commits)
         self.consents: Mapping[ConfigVersion, str] = {
             version: text for answer in answers for version, text in answer.consents.items()
         }
 
     def describe(self) -> list[str]:
         """Return the lines for the consequences, with equal ones folded, and then those for the access lists."""
-        return [*describe_consequences(self.consequences, self._places.find), *describe_list_edits(self._list_edits)]
+        lines = [*describe_consequences(self.consequences, self._places.find), *describe_list_edits(self._list_edits)]
+        if self._kept_commits:
+            lines.append("An earlier change was held for an outage. A switch does not answer, so that hold stays.")
+        return lines
 
     def encode_waits(self) -> list[JsonObject]:
         """Return the devices that wait for the writes of others."""
@@ -81,7 +87,7 @@ class NetworkReport:
     def describe_consent(self) -> Iterator[str]:
         """Say whether the outages hold the commit. Nothing is said if there is none."""
         guarded = {item.name for answer in self._answers for item in answer.guarded}
-        if self.inherited:
+        if self.inherited or self._kept_commits:
             yield from self._describe_inherited()
         if self.added:
             yield (
@@ -102,6 +108,7 @@ class NetworkReport:
         devices = format_list(sort_names(name for answer in self._answers for name in answer.held_devices))
         suspects = [item for answer in self._answers for item in answer.inherited_suspects]
         commits = [commit for item in suspects for commit in self._find_data_commits(item) or (item.commit,)]
+        commits += filter(self._files.store.contains, self._kept_commits)
         yield f"Held: the write of {devices} waits behind the outage of an earlier change:"
         yield from self._describe_earlier(list(dict.fromkeys(commits)))
 

@@ -219,9 +219,7 @@ class OutageGuard:
         for version in judgement.unjudged:
             log.warning("write not judged for outages: its earlier spec is not in Git", file=version.path)
         memory.cache.keep({*inputs.versions, *(old for old, _ in (*judgement.writes, *judgement.kept))})
-        terms = judgement.due.terms if judgement.due else {}
-        harmful = {new.name: terms[new.device].consented for _, new in judgement.harmful}
-        return _Answer(holds, judgement.order.mutual, routes, harmful)
+        return _Answer(holds, judgement.order.mutual, routes, judgement.consented)
 
 
 def _collect_inputs(

@@ -89,6 +89,12 @@ class NetworkJudgement:
         outages = select_guarded(self.due.find_outages(self.due.after), self.due.terms)
         return list(dict.fromkeys((*outages, *self.held)))
 
+    @property
+    def consented(self) -> dict[str, frozenset[str]]:
+        """By configuration whose write may make something worse, the outages that its valid consent names."""
+        terms = self.due.terms if self.due else {}
+        return {new.name: terms[new.device].consented for _, new in self.harmful}
+
     def list_commits(self, outages: Sequence[Consequence]) -> list[str]:
         """Return the commits that would cause some outages. Those of one device come newest first."""
         if self.due is None:

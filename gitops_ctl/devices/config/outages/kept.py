@@ -15,6 +15,8 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, OutageHold
 from gitops_ctl.devices.config.outages.begun import Holds, Members
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND, list_consented, repeat_consent
+from gitops_ctl.devices.config.outages.judge import NetworkJudgement
+from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample
 from gitops_ctl.devices.model.routes import ObservedRouting
 
@@ -113,6 +115,23 @@ class KeptHolds:
             self._held.setdefault(hold.commits, _HeldCommits(evidence=ports)).holds[config.key.name] = hold
 
 
+def predict_kept_holds(
+    statuses: Mapping[str, SwitchStatus], *, accepted: NetworkJudgement, draft: NetworkJudgement
+) -> dict[str, tuple[str, ...]]:
+    """Return the devices that stay held after a draft although no sample shows their outage, with the commits."""
+    judged = {device for hold in accepted.holds for device in hold.devices}
+    stored = {new: statuses[new.name] for _, new in draft.writes if new.device not in judged}
+    consented = draft.consented
+    unanswered = {
+        own.held_commits for new, own in stored.items() if _lacks_consent(new.name, own.due_consent, consented)
+    }
+    return {new.device: own.held_commits for new, own in stored.items() if own.held_commits in unanswered - {()}}
+
+
+def _lacks_consent(name: str, due: str, harmful: Mapping[str, Collection[str]]) -> bool:
+    return bool(due) and name in harmful and not list_consented(due) <= set(harmful[name])
+
+
 def _is_from_record(config: ConfigState) -> bool:
     return config.resumes is not None and config.grant is not None and config.grant.commit is None
 
@@ -131,9 +150,8 @@ def _list_evidence(samples: Mapping[str, DeviceSample]) -> _Evidence:
 
 def _is_unanswered(holds: Holds, judged: JudgedNetwork, present: Collection[str]) -> bool:
     """Return True if a write that has caused these holds is neither reverted nor consented to."""
-    for name, hold in holds.items():
-        if hold.consent and name in judged.harmful and not list_consented(hold.consent) <= set(judged.harmful[name]):
-            return True
+    if any(_lacks_consent(name, hold.consent, judged.harmful) for name, hold in holds.items()):
+        return True
     # Nothing is known of a configuration while its object is missing.
     return any(hold.consent and name not in present for name, hold in holds.items())
 
