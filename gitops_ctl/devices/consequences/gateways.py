@@ -47,6 +47,17 @@ def list_routed_interfaces(network: Network) -> Iterator[Gateway]:
                         yield _build_gateway(network, end.node, end.device, item, vlan)
 
 
+def list_uncabled_gateways(network: Network) -> Iterator[Gateway]:
+    """Yield the routed ports and subinterfaces without a known cable. Their hosts are behind some switch."""
+    for name, switch in network.switches.items():
+        cabled = {end.interface for end, _, _ in network.ends.get(name, {}).values()}
+        for item in switch.interfaces:
+            if item.port and item.port not in cabled and _is_working(item) and not switch.is_out_of_band(item.port):
+                gateway = _build_gateway(network, name, name, item, item.vlan)
+                is_guessed = not (gateway.serves_dhcp or item.virtual or _has_usual_address(item))
+                yield gateway._replace(is_guessed=is_guessed)
+
+
 def _is_working(interface: Interface) -> bool:
     return bool(interface.ipv4) and not interface.is_shut and not interface.closed_list
 

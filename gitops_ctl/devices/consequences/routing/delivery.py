@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from functools import cache, lru_cache, partial
 from typing import NamedTuple
 
+from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES
 from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, build_replies, unite_packets
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.forwarding import Paths, RoutedNetwork, Target
@@ -14,8 +15,9 @@ from gitops_ctl.devices.consequences.routing.lists import (
     apply_filter,
     explain_denial,
     find_last_denial,
-    is_aimed,
+    names_destinations,
 )
+from gitops_ctl.devices.consequences.routing.nat import find_outside_addresses, rewrite
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Filter, Router
 
 
@@ -23,14 +25,16 @@ class Drop(NamedTuple):
     """A place where a path fails, or with a `doubt` may fail.
 
     Attributes:
-        is_aimed: an entry denies these very addresses.
+        is_aimed: an entry denies these very destinations.
         is_implicit: no entry of a list denies them, but its end does.
+        is_inbound_reply: an inbound list drops the replies.
     """
 
     cause: Cause
     doubt: str = ""
     is_aimed: bool = False
     is_implicit: bool = False
+    is_inbound_reply: bool = False
 
 
 @dataclass(slots=True)
@@ -179,7 +183,7 @@ class Trip:
         self._outcome = outcome
         self._needs_all = exchange.needs_all
         self._words = "the replies" if is_reply != exchange.is_served else "that"
-        self._is_reply = is_reply
+        self.is_reply = is_reply
         self._pending: list[tuple[Router, str, Evidence]] = []
         outcome.trips.append(self)
 
@@ -217,7 +221,7 @@ class Trip:
         self._add_drop(Drop(Cause(Fault.ROUTING_LOOP, router.device, "", "/routing", detail)))
 
     def _add_drop(self, found: Drop) -> None:
-        self._outcome.add_drop(found, is_reply=self._is_reply)
+        self._outcome.add_drop(found, is_reply=self.is_reply)
 
     def _take(self, router: Router | None, hop: Hop, packets: PacketSet, doubt: str, evidence: Evidence) -> None:
         doubt = doubt or hop.doubt
@@ -259,22 +263,39 @@ class Trip:
         if applied is None or place in self.sender.unfiltered:
             return packets, doubt
 
-        verdict = apply_filter(applied, packets)
-        self._outcome.is_whole &= verdict.passing is packets
-        if verdict.is_certain and not (self._needs_all and verdict.forgets_some):
-            return (packets if place.features.translates else verdict.passing), doubt
-
+        # A list on the outside interface sees the translated addresses.
+        translated = self._translate(hop, place, packets)
+        seen = translated or packets
+        verdict = apply_filter(applied, seen)
+        self._outcome.is_whole &= verdict.passing is seen
         passing = verdict.passing
-        if place.features.translates:
+        if translated:
+            inner = rewrite(passing, ALL_ADDRESSES, is_reply=self.is_reply)
+            passing = packets if passing is seen else packets & inner
+        if verdict.is_certain and not (self._needs_all and verdict.forgets_some):
+            return passing, doubt
+
+        if place.features.translates and not translated:
             passing = packets
-            doubt = doubt or f"{place.device} has NAT, which is not computed"
+            doubt = doubt or f"{place.device} may have a NAT rule that the data lacks"
         elif passing and not verdict.is_certain:
             doubt = doubt or f"the list {applied.use.name} has a condition that is not computed"
         if not self._is_way_back(router, hop):
-            cause = explain_denial(place.device, applied, packets, stopped=self._words)
-            denial = find_last_denial(applied, packets)
-            self._add_drop(Drop(cause, doubt, is_aimed(denial), is_implicit=denial is None))
+            cause = explain_denial(place.device, applied, seen, stopped=self._words)
+            denial = find_last_denial(applied, seen)
+            is_inbound_reply = self.is_reply and place is hop.entry
+            self._add_drop(Drop(cause, doubt, names_destinations(denial), denial is None, is_inbound_reply))
         return passing, doubt
+
+    def _translate(self, hop: Hop, place: Attachment, packets: PacketSet) -> PacketSet | None:
+        """Return requests that leave by an interface, or replies that enter, as they are outside; None without NAT."""
+        if not place.features.translates or place is not (hop.entry if self.is_reply else hop.out):
+            return None
+        switch = self.paths.state.network.switches[place.device]
+        addresses = find_outside_addresses(
+            switch, place.interface, build_replies(packets) if self.is_reply else packets
+        )
+        return rewrite(packets, addresses, is_reply=self.is_reply) if addresses else None
 
     def _is_way_back(self, router: Router | None, hop: Hop) -> bool:
         """Return True for a hop to a router that the packets must have passed already. No protocol takes it."""

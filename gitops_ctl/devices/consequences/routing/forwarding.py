@@ -1,5 +1,6 @@
 """Chooses the hops of a router towards a destination, by the longest prefix and then by distance."""
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from dataclasses import replace
 from functools import cached_property
@@ -97,7 +98,7 @@ class Paths:
     """The hops of all routers towards one destination."""
 
     def __init__(self, state: RoutedNetwork, target: Target) -> None:
-        self._state = state
+        self.state = state
         self.target = target
         matching = state.tables.list_matching(target.address)
         if target.subnet == DEFAULT_ROUTE:
@@ -112,6 +113,7 @@ class Paths:
         self._inside: dict[Router, Choice] = {}
         self._choices: dict[Router, Choice] = {}
         self._loops: dict[Router, Router | None] = {}
+        self._served: dict[bool, Set[Router]] = {}
         self._reachable: dict[Router, Set[Router]] = {}
 
     def choose(self, router: Router) -> Choice:
@@ -135,7 +137,7 @@ class Paths:
         routes: list[Route] = []
         label = None
         for prefix in self._prefixes:
-            routes += self._state.tables.find_routes(router, prefix)
+            routes += self.state.tables.find_routes(router, prefix)
             if any(not route.doubt for route in routes):
                 label = (prefix, routes[-1].source)
                 break
@@ -187,7 +189,7 @@ class Paths:
             yield hop
 
     def _deliver(self, out: Attachment) -> Iterator[Hop]:
-        peers = self._state.segments.find_peers(out)
+        peers = self.state.segments.find_peers(out)
         homes = self.target.homes
         if owners := [item for item in self._owners if item in peers]:
             yield from (enter(item, out=out, doubt=peers[item]) for item in owners)
@@ -222,7 +224,7 @@ class Paths:
             yield hop
             return
 
-        is_default = any(hop in route.hops for route in self._state.tables.find_routes(router, DEFAULT_ROUTE))
+        is_default = any(hop in route.hops for route in self.state.tables.find_routes(router, DEFAULT_ROUTE))
         has_home_here = any(item.router.vrf == router.vrf for item in self.target.homes)
         doubt = ""
         if not is_default or not has_home_here or self._is_reached_from_outside:
@@ -233,7 +235,7 @@ class Paths:
 
     @cached_property
     def _is_reached_from_outside(self) -> bool:
-        borders = [*(item.router for item in self._state.borders.attachments), *self._state.tables.hidden_borders]
+        borders = [*(item.router for item in self.state.borders.attachments), *self.state.tables.hidden_borders]
         reached = _follow(borders, self._choose_inside)
         ends = (hop.end for router in reached for hop in self._choose_inside(router).hops)
         return any(end in (PathEnd.SUBNET, PathEnd.ROUTER, PathEnd.UNKNOWN) for end in ends)
@@ -246,10 +248,33 @@ class Paths:
         """Return the routers to which a packet may get through those that have a computed route for it."""
 
         def choose(router: Router) -> Choice:
-            has_route = any(self._state.tables.find_routes(router, prefix) for prefix in self._prefixes)
+            has_route = any(self.state.tables.find_routes(router, prefix) for prefix in self._prefixes)
             return self.choose(router) if has_route else Choice(())
 
         return _follow(starts, choose)
+
+    def select_served(self, *, is_certain: bool = False) -> Set[Router]:
+        """Return the routers from which some path may lead to the destination, or does so for certain."""
+        if is_certain not in self._served:
+            self._served[is_certain] = self._find_served(is_certain=is_certain)
+        return self._served[is_certain]
+
+    def _find_served(self, *, is_certain: bool) -> Set[Router]:
+        senders = defaultdict(list)
+        served = set()
+        for router in self.state.segments.by_router:
+            for hop in (self._choose_certain(router) if is_certain else self.choose(router)).hops:
+                if hop.router:
+                    senders[hop.router].append(router)
+                elif hop.end is not PathEnd.DROP:
+                    served.add(router)
+
+        pending = list(served)
+        while pending:
+            further = set(senders[pending.pop()]) - served
+            served |= further
+            pending += further
+        return served
 
     def _choose_certain(self, router: Router) -> Choice:
         return Choice([hop for hop in self.choose(router).hops if not hop.doubt])

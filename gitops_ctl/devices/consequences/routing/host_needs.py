@@ -54,6 +54,7 @@ _ICMP_ANSWERS: Final = build_packets(protocol=ICMP) - build_packets(protocol=ICM
 """Every type but the echo request."""
 _BEGINNING: Final = OPENING - _ICMP_ANSWERS
 """The packets with which a host can begin an exchange."""
+_TRANSPORT: Final = OPENING & build_packets(protocol=((TCP, TCP), (UDP, UDP)))
 _PAYLOAD: Final = build_packets(destination=_UNICAST) - unite_packets(
     (
         *(build_packets(protocol=PROTOCOLS[name]) for name in ("igmp", "eigrp", "ospf", "pim")),
@@ -303,8 +304,14 @@ class HostNeeds:
         return join_ranges((*inside, *wanted)) != inside
 
     @property
-    def lists(self) -> list[tuple[Filter | None, Filter | None]]:
-        return [(item.inbound, item.outbound) for item in self.gateways]
+    def lists(self) -> list[object]:
+        return [item.entries for item in self.gateways]
+
+    def follow_subnet(self, other: HostNeeds) -> Outcome:
+        """Follow TCP and UDP to the hosts of another subnet, through all lists. A ping alone serves nobody."""
+        destinations = ((other.subnet.first, other.subnet.last),)
+        requests = select_beyond(self.subnet) & _TRANSPORT & build_packets(destination=destinations)
+        return join_outcomes(self.send(part, Exchange(requests, ANSWERING)) for part in other.list_parts())
 
     def reach_other_subnet(self) -> Outcome:
         """Return the outcome for the first managed subnet that answers, or else all failures."""

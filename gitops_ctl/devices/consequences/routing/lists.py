@@ -7,7 +7,7 @@ from typing import NamedTuple
 from gitops_ctl.devices.consequences.filters.evaluate import FilterResult, filter_packets
 from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES, AccessList, Entry
 from gitops_ctl.devices.consequences.filters.netmasks import resolve_netmasks
-from gitops_ctl.devices.consequences.filters.packets import PacketSet
+from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, NO_PACKETS, PacketSet
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.segments import Filter
 
@@ -36,8 +36,21 @@ def apply_filter(applied: Filter, packets: PacketSet) -> Verdict:
     result = _evaluate(applied.access_list, packets)
     if not result.denied:
         return Verdict(packets, is_certain=bool(result.admitted))
-    forgets_some = any(not item.permits and not is_aimed(item.entry) for item in result.decisions)
+    forgets_some = any(not item.permits and not _is_aimed(item.entry) for item in result.decisions)
     return Verdict(result.admitted | result.undecided, bool(result.admitted), forgets_some)
+
+
+def select_certain(applied: Filter) -> PacketSet:
+    """Return all packets that a list admits whatever the conditions of its entries."""
+    return _evaluate(applied.access_list, ALL_PACKETS).admitted
+
+
+def select_permitted(selector: AccessList, packets: PacketSet) -> PacketSet:
+    """Return the packets that a list may select for NAT. Unlike a filter, one without entries has none."""
+    if not selector.entries:
+        return NO_PACKETS
+    result = _evaluate(selector, packets)
+    return result.admitted | result.undecided
 
 
 def admits_all(packets: PacketSet, lists: Iterable[AccessList]) -> bool:
@@ -46,11 +59,16 @@ def admits_all(packets: PacketSet, lists: Iterable[AccessList]) -> bool:
     return all(result.admitted and not result.denied for result in results)
 
 
-def is_aimed(entry: Entry | None) -> bool:
+def _is_aimed(entry: Entry | None) -> bool:
     """Return True for an entry that names addresses. The implicit deny and `deny ip any any` name none."""
     if not entry:
         return False
     return any(match.sources != ALL_ADDRESSES or match.destinations != ALL_ADDRESSES for match in entry.matches)
+
+
+def names_destinations(entry: Entry | None) -> bool:
+    """Return True for an entry whose destination is narrower than `any`. Such a `deny` is a decision."""
+    return entry is not None and any(match.destinations != ALL_ADDRESSES for match in entry.matches)
 
 
 def find_last_denial(applied: Filter, packets: PacketSet) -> Entry | None:
@@ -68,6 +86,11 @@ def advise_last_entry(cause: Cause) -> Cause:
     """Return the cause of a loss to the implicit deny, with the two ways to end the list."""
     hint = "end it with `permit ip any any`, or with `deny ip any any` if that is meant"
     return cause._replace(detail=f"{cause.detail}; {hint}") if cause.fault == Fault.LIST_DENIES else cause
+
+
+def advise_answers(cause: Cause) -> Cause:
+    """Return the cause of a loss to a list that drops the answers from outside, with the entry that admits them."""
+    return cause._replace(detail=f"{cause.detail}; put `permit tcp any any established` before that")
 
 
 def explain_denial(device: str, applied: Filter, packets: PacketSet, *, stopped: str = "that") -> Cause:

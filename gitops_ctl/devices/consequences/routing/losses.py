@@ -9,11 +9,12 @@ from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
+from gitops_ctl.devices.consequences.routing.host_subnets import NEED_NAMES, HostSubnets
 from gitops_ctl.devices.consequences.routing.logins import Clients, LoginJudge
 from gitops_ctl.devices.consequences.routing.port_lists import list_port_losses
 from gitops_ctl.devices.consequences.routing.scope import Scope, edits_only_routes_and_lists
 from gitops_ctl.devices.consequences.routing.segments import is_router
-from gitops_ctl.devices.consequences.routing.subnets import NEED_NAMES, list_host_losses
+from gitops_ctl.devices.consequences.routing.subnets import list_host_losses
 from gitops_ctl.devices.consequences.routing.summary import ServerGroup, format_address, parse_address, parse_subnet
 from gitops_ctl.devices.consequences.routing.switch_needs import SwitchNeeds
 from gitops_ctl.devices.consequences.routing.trunk_lists import list_trunk_losses
@@ -68,7 +69,9 @@ class RouteJudge:
             return
 
         if self._affects_routers:
-            yield from list_host_losses(self._paths, self._before, self._after, self._differences, self._scope)
+            yield from list_host_losses(
+                HostSubnets(self._paths, self._before, self._after), self._differences, self._scope
+            )
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
         logins = LoginJudge(self._before, before, after, self._differences)
@@ -230,7 +233,9 @@ def _build_consequence(device: str, effect: Effect, loss: Loss) -> Consequence:
 def _select_routed(switch: Switch) -> tuple[object, ...]:
     """Return the settings of a switch that the paths of needs depend on, apart from its ports and VLANs."""
     places = {item.name for item in switch.interfaces}
-    lists = [(use, switch.access_lists[use.name]) for use in switch.list_uses if use.place in places]
+    uses = (use for use in switch.list_uses if use.place in places)
+    # The pointer of a list moves when another one is deleted.
+    lists = [(use.place, use.direction, switch.access_lists[use.name].entries) for use in uses]
     return switch.interfaces, switch.routing, switch.forwarding, switch.dhcp.is_enabled, lists
 
 

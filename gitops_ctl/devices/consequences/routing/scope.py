@@ -2,14 +2,30 @@
 
 from collections.abc import Iterator, Sequence
 from functools import cached_property
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
+from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, build_packets
 from gitops_ctl.devices.consequences.routing.differences import Differences
-from gitops_ctl.devices.consequences.routing.forwarding import HOST_LENGTH, RoutedNetwork
+from gitops_ctl.devices.consequences.routing.forwarding import HOST_LENGTH, RoutedNetwork, Target
+from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT, HostNeeds
+from gitops_ctl.devices.consequences.routing.lists import apply_filter, select_certain
 from gitops_ctl.devices.consequences.routing.segments import Attachment
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, NULL_INTERFACE, Prefix
 from gitops_ctl.devices.consequences.switch import Switch
+
+_MAX_WAYS_OUT: Final = 8
+"""Beside the default route, so many routes to unmanaged routers are followed."""
+
+
+class ListEdit(NamedTuple):
+    """The list in one direction of an interface, if it has newly `denied` some packets. `passing` has all it admits."""
+
+    place: Attachment
+    is_inbound: bool
+    denied: PacketSet
+    passing: PacketSet
 
 
 class Scope:
@@ -27,6 +43,81 @@ class Scope:
         self._differences = differences
         self._is_narrow = is_narrow
         self._is_covered: dict[Prefix, bool] = {}
+        self._is_rerouted: dict[Target, bool] = {}
+
+    def spares(self, before: HostNeeds, after: HostNeeds) -> bool:
+        """Return True if some hosts keep their lists, their paths, and all that passes the lists on those.
+
+        That costs the routes of both states, which is far less than evaluating the lists of a gateway.
+        """
+        if not any(item.inbound or item.outbound for item in after.gateways):
+            return False
+        if _describe_hosts(before) != _describe_hosts(after) or self._changes_borders:
+            return False
+
+        servers = [self._before.locate(address) for address in filter(None, before.list_servers())]
+        own = ((after.subnet.first, after.subnet.last),)
+        traffic = build_packets(source=own) | build_packets(destination=own)
+        for edit in self.list_edits:
+            is_on_way = self._is_transit(self._after, edit.place) or any(
+                edit.place.has_subnet_of(item.address) for item in servers
+            )
+            if is_on_way and (edit.place.features.translates or edit.denied & traffic):
+                return False
+
+        if any(map(self._reroutes, (WAY_OUT, *self.ways_out, *servers))):
+            return False
+        parts = zip(before.list_parts(), after.list_parts(), strict=True)
+        return all(_describe_paths(self._before, old) == _describe_paths(self._after, new) for old, new in parts)
+
+    @cached_property
+    def list_edits(self) -> Sequence[ListEdit]:
+        """The lists that stop more than before. An interface that is new has stopped nothing."""
+        edits = []
+        for key, new in self._after.segments.attachments.items():
+            old = self._before.segments.attachments.get(key)
+            earlier = (old.inbound, old.outbound) if old else (None, None)
+            for is_inbound, first, second in zip((True, False), earlier, (new.inbound, new.outbound), strict=True):
+                if second is None or (first and first.access_list.entries == second.access_list.entries):
+                    continue
+                passing = select_certain(second)
+                if denied := (apply_filter(first, ALL_PACKETS).passing if first else ALL_PACKETS) - passing:
+                    edits.append(ListEdit(new, is_inbound, denied, passing))
+        return edits
+
+    @cached_property
+    def ways_out(self) -> Sequence[Target]:
+        """An address behind each of the widest routes that led to a router which is not managed, but the default one."""
+        state = self._before
+        prefixes = [
+            prefix
+            for prefix, routes in state.tables.static_routes.items()
+            if prefix != DEFAULT_ROUTE
+            and any(item.next_hop and not state.borders.is_managed(item.next_hop) for _, item in routes)
+        ]
+        targets = (state.locate(prefix.last) for prefix in sorted(prefixes, key=lambda item: item.length))
+        return [target for target in targets if not target.is_inside][:_MAX_WAYS_OUT]
+
+    @property
+    def concerns_edges(self) -> bool:
+        """True if NAT, or the interface by which any hosts leave, may change."""
+        return self._prefixes is None or bool(self._differences.route_edits) or self._has_leased_links
+
+    @cached_property
+    def _has_leased_links(self) -> bool:
+        switches = self._after.network.switches
+        return any(item.is_leased for name in self._after.segments.devices for item in switches[name].interfaces)
+
+    def concerns_exit(self, target: Target) -> bool:
+        """Return True if the routes to one of the `ways_out` change, or a list on the way denies more."""
+        is_filtered = any(self._is_transit(self._after, edit.place) for edit in self.list_edits)
+        return is_filtered or (self.concerns_server(target.address) and self._reroutes(target))
+
+    def _reroutes(self, target: Target) -> bool:
+        if target not in self._is_rerouted:
+            renewed = target if target == WAY_OUT else self._after.locate(target.address)
+            self._is_rerouted[target] = _describe_paths(self._before, target) != _describe_paths(self._after, renewed)
+        return self._is_rerouted[target]
 
     def concerns_way_out(self) -> bool:
         """Return True if the routes to outside may change. A network without a default route has no other kind."""
@@ -65,7 +156,7 @@ class Scope:
     @cached_property
     def _prefixes(self) -> Sequence[Prefix] | None:
         """None stands for all."""
-        if not self._is_narrow or self._changes_borders():
+        if not self._is_narrow or self._changes_borders:
             return None
         prefixes = [edit.prefix for edit in self._differences.route_edits if edit.prefix is not None]
         if prefixes and any(self._list_recursive_routes()):
@@ -73,12 +164,13 @@ class Scope:
 
         for key, new in self._after.segments.attachments.items():
             old = self._before.segments.attachments[key]
-            if (old.inbound, old.outbound) != (new.inbound, new.outbound):
+            if old.entries != new.entries:
                 if self._is_transit(self._before, old) or self._is_transit(self._after, new):
                     return None
                 prefixes += new.subnets
         return prefixes
 
+    @cached_property
     def _changes_borders(self) -> bool:
         old, new = ({item.key for item in state.borders.attachments} for state in (self._before, self._after))
         return old != new
@@ -100,6 +192,26 @@ class Scope:
             attachment.has_subnet_of(route.next_hop) or (not route.next_hop and route.interface != NULL_INTERFACE)
             for route in routes
         )
+
+
+def _describe_place(place: Attachment | None) -> tuple[object, ...]:
+    return (place.key, place.router, place.addresses, place.subnets, place.features) if place else ()
+
+
+def _describe_hosts(hosts: HostNeeds) -> tuple[object, ...]:
+    """Return what the needs of some hosts depend on apart from their paths, in a form that two states share."""
+    gateways = [(_describe_place(item), item.entries) for item in hosts.gateways]
+    parts = [part.address for part in hosts.list_parts()]
+    return gateways, hosts.subnet, parts, list(hosts.list_servers())
+
+
+def _describe_paths(state: RoutedNetwork, target: Target) -> list[object]:
+    paths = state.find_paths(target)
+    return [
+        (router, _describe_place(hop.out), _describe_place(hop.entry), hop.router, hop.end, hop.doubt, hop.evidence)
+        for router in state.segments.by_router
+        for hop in paths.choose(router).hops
+    ]
 
 
 def edits_only_routes_and_lists(old: Switch, new: Switch) -> bool:

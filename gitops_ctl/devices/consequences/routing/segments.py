@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import Final, NamedTuple
 
-from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
+from gitops_ctl.devices.consequences.filters.model import AccessList, Entry, ListUse
 from gitops_ctl.devices.consequences.flood import Reach
 from gitops_ctl.devices.consequences.links import Traffic
 from gitops_ctl.devices.consequences.model import Cause, Fault
@@ -85,6 +85,11 @@ class Attachment:
     def is_on_cable(self) -> bool:
         """True if its cable ends on a routed port of a managed device, so that nobody else can be there."""
         return self.segment is not None and self.segment.is_cable
+
+    @property
+    def entries(self) -> tuple[tuple[Entry, ...], ...]:
+        """Those of its inbound and its outbound list. They stay equal when a list only moves in the data."""
+        return tuple(item.access_list.entries if item else () for item in (self.inbound, self.outbound))
 
     def has_subnet_of(self, address: int) -> bool:
         return any(subnet.has(address) for subnet in self.subnets)

@@ -9,6 +9,7 @@ from typing import Final, Literal, NamedTuple
 
 from msgspec import field
 
+from gitops_ctl.devices.consequences.filters.model import AccessList, Ranges
 from gitops_ctl.devices.consequences.summary_part import SummaryPart
 
 OSPF: Final = "OSPF"
@@ -170,7 +171,7 @@ class Features(SummaryPart, frozen=True):
     """What an interface does to traffic apart from its access lists.
 
     Attributes:
-        translates: `ip nat outside`.
+        translates, is_nat_inside: `ip nat outside` and `ip nat inside`.
         relays_elsewhere: a helper address is in another VRF.
         hellos: the protocol of its virtual address.
         priority: the highest that it has for such an address.
@@ -178,6 +179,7 @@ class Features(SummaryPart, frozen=True):
     """
 
     translates: bool = False
+    is_nat_inside: bool = False
     has_policy: bool = False
     has_zone: bool = False
     relays_elsewhere: bool = False
@@ -188,6 +190,22 @@ class Features(SummaryPart, frozen=True):
     @property
     def alters_traffic(self) -> bool:
         return self.translates or self.has_policy or self.has_zone
+
+
+class NatRule(SummaryPart, frozen=True):
+    """A translation of the source address, from an inside interface to an outside one.
+
+    Attributes:
+        selector: it permits the packets that are translated.
+        interface: the one whose address they get. Without one, they get one of `addresses`.
+        exits: a route map limits it to these outside interfaces.
+    """
+
+    pointer: str
+    selector: AccessList
+    interface: str = ""
+    addresses: Ranges = ()
+    exits: tuple[str, ...] = ()
 
 
 class Pool(SummaryPart, frozen=True):
@@ -221,5 +239,6 @@ class Forwarding(SummaryPart, frozen=True):
     processes: tuple[Process, ...] = ()
     other_routes: str = ""
     features: dict[str, Features] = field(default_factory=dict)
+    nat_rules: tuple[NatRule, ...] = ()
     pools: tuple[Pool, ...] = ()
     server_groups: tuple[ServerGroup, ...] = ()

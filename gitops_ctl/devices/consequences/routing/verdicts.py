@@ -18,7 +18,7 @@ class Loss(NamedTuple):
     """A need that gets worse.
 
     Attributes:
-        is_aimed: entries that name its addresses cause all of it.
+        is_aimed: entries that name its destinations cause all of it.
         remedy: as in `Consequence`.
     """
 
@@ -67,7 +67,9 @@ def judge_need(need: Need, differences: Differences) -> Loss | None:
     found = sorted(new_drops or all_drops, key=lambda item: bool(item.doubt))
     is_by_lists = bool(found) and all(item.cause.fault == Fault.LIST_DENIES for item in found)
     edits = [] if is_by_lists else differences.explain(working, after.values())
-    loss = Loss(Level.OUTAGE, _select_causes(edits, found), is_aimed=all(item.is_aimed for item in found))
+    loss = Loss(
+        Level.OUTAGE, _select_causes(edits, found), is_aimed=is_by_lists and all(item.is_aimed for item in found)
+    )
 
     if is_lost:
         # Without a certain path before, the change may remove what is not computed, or the need was never met.

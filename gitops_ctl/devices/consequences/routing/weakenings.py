@@ -9,7 +9,6 @@ from gitops_ctl.devices.consequences.filters.packets import PacketSet, build_pac
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
-from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
 from gitops_ctl.devices.consequences.routing.neighbors import describe_failing_start
@@ -129,20 +128,4 @@ def _select_served(state: RoutedNetwork, prefix: Prefix) -> Set[Router]:
         target = Target(prefix.first, prefix, homes, is_range=True)
     else:
         target = state.locate(homes[0].addresses[0] if homes else prefix.last)
-    paths = state.find_paths(target)
-
-    senders = defaultdict(list)
-    served = set()
-    for router in state.segments.by_router:
-        for hop in paths.choose(router).hops:
-            if hop.router:
-                senders[hop.router].append(router)
-            elif hop.end is not PathEnd.DROP:
-                served.add(router)
-
-    pending = list(served)
-    while pending:
-        further = set(senders[pending.pop()]) - served
-        served |= further
-        pending += further
-    return served
+    return state.find_paths(target).select_served()

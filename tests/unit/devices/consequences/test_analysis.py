@@ -383,7 +383,10 @@ def test_a_router_on_a_stick_is_the_gateway():
     )
     campus = campus.cable("dist-1", f"{TE}1/0/9", "router", f"{GI}1")
     assert name_outages(campus.judge("dist-1: int te1/0/9; switchport trunk allowed vlan 10")) == {"access-2:vlan-50"}
-    assert name_outages(campus.judge("router: int gi1.50; shutdown")) == {"access-2:vlan-50"}
+    assert name_outages(campus.judge("router: int gi1.50; shutdown")) == {
+        "access-2:vlan-50",
+        "router:subnet-198.18.1.0/24",
+    }
 
 
 def test_a_sound_commit_can_have_an_outage_between_its_waves():

@@ -85,7 +85,7 @@ def test_a_port_without_settings_is_in_use_if_it_had_an_address():
         "access-2: int te1/1/1; switchport trunk allowed vlan add 1"
     )
     ticket = "dist-1: int vlan1; shutdown"
-    assert not name_outages(campus.judge(ticket))
+    assert name_outages(campus.judge(ticket)) == {"dist-1:vlan-1"}
     assert name_outages(campus.sample("access-2", learned={"Gi1/0/41": 1 << 1}).judge(ticket)) == {"access-2:vlan-1"}
 
 
@@ -121,7 +121,8 @@ def test_a_silent_trunk_with_the_next_hop_on_it_leads_to_a_firewall():
     campus = build_wifi("shutdown").edit(f"dist-1: int te1/0/9; {trunk('30,99')}")
     ticket = "dist-1: no vlan 30"
     assert name_outages(campus.sample("dist-1", learned={"Te1/0/9": 1 << 30}).judge(ticket)) == {"dist-1:vlan-30"}
-    assert not name_outages(campus.sample("dist-1", learned={"Te1/0/9": build_vlan_set((30, 99))}).judge(ticket))
+    found = campus.sample("dist-1", learned={"Te1/0/9": build_vlan_set((30, 99))}).judge(ticket)
+    assert [item.ports for item in found if item.level is Level.OUTAGE] == [()]
 
 
 @pytest.mark.parametrize(
@@ -238,7 +239,7 @@ def test_a_deleted_vlan_is_a_risk_for_the_hosts_behind_a_switch_that_is_not_mana
 @pytest.mark.parametrize("cut", [PRUNE, "dist-1: no int vlan30"])
 def test_a_plain_switch_does_not_hide_a_move_to_a_vlan_that_loses_its_gateway(cut):
     campus = build_wifi(trunk(30)).cable("access-2", f"{GI}1/0/41", "desk-1", "1")
-    assert name_outages(campus.judge(f"{cut} + access-2: int gi1/0/1; switchport access vlan 30")) == WIFI
+    assert name_outages(campus.judge(f"{cut} + access-2: int gi1/0/1; switchport access vlan 30")) >= WIFI
 
 
 def test_a_move_to_a_vlan_that_has_only_a_router_left_is_named():

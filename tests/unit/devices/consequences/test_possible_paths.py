@@ -67,7 +67,11 @@ def test_a_gateway_may_move_to_a_firewall():
         (PRUNE_STAR, {("unknown", "FarEndUnknown", "dist-1")}),
         (
             "dist-1: int vlan10; shutdown",
-            {("risk", "PossibleUsersCut", "dist-1"), *(("unknown", "GatewayLost", f"access-{n}") for n in (1, 2, 3))},
+            {
+                ("outage", "GatewayLost", "dist-1"),
+                ("risk", "PossibleUsersCut", "dist-1"),
+                *(("unknown", "GatewayLost", f"access-{n}") for n in (1, 2, 3)),
+            },
         ),
         ("access-2: no vlan 10", {("outage", "ForwardingStops", "access-2")}),
         ("access-2: int gi1/0/1; shutdown", set()),

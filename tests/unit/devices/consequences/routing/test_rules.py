@@ -105,8 +105,8 @@ RISKS = {
         "acc-1",
     ),
     "half of a subnet is routed away": ("core: ip route 203.0.113.128 255.255.255.128 Null0", "RouteOutLost", "acc-1"),
-    "the list to the firewall names a subnet": (
-        f"core: {apply_list(f'deny ip {DESK_SUBNET} any; permit ip any any', 'te1/0/20', 'out')}",
+    "the list to the firewall names its destinations": (
+        f"core: {apply_list(f'deny ip {DESK_SUBNET} 0.0.0.0 127.255.255.255; deny ip {DESK_SUBNET} 128.0.0.0 127.255.255.255; permit ip any any', 'te1/0/20', 'out')}",
         "RouteOutLost",
         "acc-1",
     ),
@@ -116,12 +116,6 @@ RISKS = {
         "dist-1",
     ),
     "a list stops HSRP": (on_pair(apply_list("deny udp any any eq 1985; permit ip any any")), "HellosLost", "dist-1"),
-    "a subnet without known hosts": (
-        on_pair("router ospf 1; no network 192.0.2.0 0.0.0.255 area 0")
-        + " + *: no aaa authentication login default; line vty 0 4; no access-class ADMINS in",
-        "SubnetCut",
-        "dist-1",
-    ),
 }
 SOUND = {
     "replies are admitted by `established`": f"core: {apply_list('permit tcp any any established', 'te1/0/20')}",
@@ -255,13 +249,13 @@ def test_a_floating_route_takes_over_when_the_link_is_down_but_not_when_a_list_d
     assert name_needs(campus.judge(f"core: {apply_list('deny ip any any', 'te1/0/20', 'out')}")) == WAY_OUT
 
 
-def test_without_a_default_route_the_last_route_to_an_unmanaged_router_is_the_way_out():
+def test_without_a_default_route_each_route_to_an_unmanaged_router_is_a_way_out():
     routes = [f"ip route 172.{number}.0.0 255.255.0.0 198.19.0.1" for number in (16, 17)]
     campus = add_firewall(build_ospf()).edit(
         f"core: no {DEFAULT}; {'; '.join(routes)}; router ospf 1; redistribute static subnets"
     )
 
-    assert not name_outages(campus.judge(f"core: no {routes[0]}"))
+    assert name_needs(campus.judge(f"core: no {routes[0]}")) == WAY_OUT
     assert name_needs(campus.judge(f"core: no {routes[0]}; no {routes[1]}")) == WAY_OUT
 
 

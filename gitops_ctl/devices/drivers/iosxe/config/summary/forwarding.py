@@ -18,6 +18,7 @@ from gitops_ctl.devices.consequences.routing.summary import (
     parse_address,
 )
 from gitops_ctl.devices.consequences.switch import Interface
+from gitops_ctl.devices.drivers.iosxe.config.summary.nat import list_nat_rules
 from gitops_ctl.devices.drivers.iosxe.config.summary.processes import (
     ProcessReader,
     find_classful_length,
@@ -48,6 +49,7 @@ def read_forwarding(configuration: JsonObject, interfaces: Sequence[Interface]) 
         processes=tuple(ProcessReader(interfaces, data, routes, other_links).list_processes(configuration)),
         other_routes=_name_other_routes(configuration) or other_links,
         features={name: item for name, item in features.items() if item != Features()},
+        nat_rules=tuple(list_nat_rules(configuration)),
         pools=tuple(_list_pools(configuration)),
         server_groups=tuple(_list_server_groups(configuration)),
     )
@@ -148,6 +150,7 @@ def _read_features(item: JsonObject) -> Features:
     priorities = (read_number(group.get("priority"), DEFAULT_PRIORITY) for group in groups)
     return Features(
         translates=ipv4.get("nat_outside") is True,
+        is_nat_inside=ipv4.get("nat_inside") is True,
         has_policy="policy_route_map" in ipv4,
         has_zone="zone_member_security" in item,
         relays_elsewhere=any(
