@@ -27,7 +27,7 @@ def render_configuration_keys() -> str:
         "[newer release or another platform](supported-systems.md#ios-xe-releases-and-platforms).",
         "",
         "The IOS command of a key follows it. [`gitops-ctl explain`](network-as-code.md#find-the-key-for-a-command) prints the YAML for a command.",
-        "`(own)` marks a key that Cisco's Terraform module does not have.",
+        "`(own)` marks a key that version 1.0.0 of Cisco's Terraform module does not have.",
         "",
     ]
     for family, members in itertools.groupby(sorted(keys), key=lambda key: key.partition(".")[0]):

@@ -22,6 +22,7 @@ from gitops_ctl.documents.nac.interfaces import InterfaceExpander
 from gitops_ctl.documents.nac.inventory import CLI_KEYS, DataInventory, Section, find_named, read_section
 from gitops_ctl.documents.nac.merge import Merger
 from gitops_ctl.documents.nac.model import (
+    DEFAULTS_LAYER,
     SECRET_PLACEHOLDER,
     CliBlock,
     FindModelType,
@@ -38,9 +39,9 @@ from gitops_ctl.documents.nac.scalars import INTERFACE_GROUP_PATH, DataModel, Sc
 from gitops_ctl.documents.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.documents.nac.templates import SourceText, TemplateRenderer, Variables, build_node, has_template
 from gitops_ctl.documents.nac.terraform import ProjectInputs
+from gitops_ctl.documents.nac.translation import translate_keys
 from gitops_ctl.documents.pointer import format_pointer
 
-_DEFAULTS_LAYER: Final = "defaults"
 _MODULE_LAYER: Final = "defaults of the module"
 
 
@@ -119,6 +120,7 @@ class DeviceResolver:
         tree = self._renderer.render_values(tree, own.variables)
         overrides = self._start_overrides(device, [contributor for level in levels for contributor in level])
         tree = self._apply_module_defaults(self._complete(tree, own, overrides), device)
+        tree = translate_keys(tree, self._module.key_rules)
 
         secrets: list[SecretReference] = []
         configuration = _extract_configuration(tree, [], secrets, budget, partial(overrides.add_value, tree))
@@ -251,7 +253,7 @@ class DeviceResolver:
         expander = InterfaceExpander(
             self._merger, find_group, policy, device.layer, overrides, has_ranges=rules.has_interface_ranges
         )
-        defaults = self._label_configuration(self._inventory.device_defaults, _DEFAULTS_LAYER)
+        defaults = self._label_configuration(self._inventory.device_defaults, DEFAULTS_LAYER)
         if defaults.value and rules.defaults_first:
             tree = expander.expand(apply_defaults(tree, defaults, self._find_type))
             self._problems.extend((*expander.problems, *_find_winning_defaults(tree)))
@@ -260,7 +262,7 @@ class DeviceResolver:
         self._problems.extend(expander.problems)
         all_defaults = [defaults]
         if rules.reads_flat_defaults:
-            all_defaults.append(self._label_configuration(self._inventory.defaults, _DEFAULTS_LAYER))
+            all_defaults.append(self._label_configuration(self._inventory.defaults, DEFAULTS_LAYER))
         for more in all_defaults:
             tree = apply_defaults(tree, more, self._find_type) if more.value else tree
         return tree
@@ -339,7 +341,7 @@ def _find_winning_defaults(node: Node) -> Iterator[Diagnostic]:
     if type(node.value) in (dict, list):
         for child in node.value.values() if type(node.value) is dict else node.value:
             yield from _find_winning_defaults(child)
-    elif node.layer == _DEFAULTS_LAYER and node.overrode is not None and node.overrode.value != node.value:
+    elif node.layer == DEFAULTS_LAYER and node.overrode is not None and node.overrode.value != node.value:
         message = f"the default at {node.origin} overrides this value of an interface group"
         hint = "remove the default, or set the value on the interface"
         yield build_problem(message, node.overrode.origin, hint=hint, severity="warning")
@@ -375,7 +377,7 @@ def _extract_configuration(
     """
     value = node.value
     # A default that wins has a warning of its own.
-    if node.overrode is not None and node.layer != _DEFAULTS_LAYER:
+    if node.overrode is not None and node.layer != DEFAULTS_LAYER:
         on_override(path)
     if type(value) is str:
         budget.spend(len(value) >> 6)

@@ -17,6 +17,7 @@ VARIABLE_ADVICE: Final = (
     'write "${NAME}" there, and set NAME in the `variables` of that group and, to its own value, of this device'
 )
 """How one device gets its own value of a key that it shares with others."""
+DEFAULTS_LAYER: Final = "defaults"
 KEPT_SECRET: Final = "(on device)"  # noqa: S105
 """In place of a secret: whatever value the device has stays, and none is sent."""
 
@@ -53,6 +54,7 @@ class Node:
         spelling: the text of an unquoted scalar whose meaning depends on the type of its key, such as `010`, `2.100`,
             `Null` or `no`. `value` is what YAML makes of it. `scalars` decides between the two.
         needs_model: on a loaded document: it holds a spelling or a null.
+        module_key: the key of Cisco's module from which the value was translated. The file has that key.
     """
 
     value: Any
@@ -63,6 +65,7 @@ class Node:
     is_block: bool = False
     spelling: str = ""
     needs_model: bool = False
+    module_key: str = ""
 
     def replace_value(self, value: Any) -> Node:
         """Return a node with another value and the same origin, layer, overridden value and variables."""
@@ -208,6 +211,13 @@ class ResolvedDevice:
         if nodes := declared.pop("extra_nodes", None):
             declared["extraNodes"] = [node.value for node in nodes]
         return declared
+
+    def find_node(self, pointer: str) -> Node | None:
+        """Return the value at `pointer`, or None if there is none."""
+        node: Node | None = self.tree
+        for step in parse_pointer(pointer):
+            node = node.find_child(step) if node else None
+        return node
 
     def find_origin(self, pointer: str) -> Origin:
         """Return the origin of the value at `pointer`, or of the nearest value above it that exists."""

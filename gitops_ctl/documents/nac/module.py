@@ -6,6 +6,8 @@ from typing import Final, get_args
 
 from gitops_ctl.api.cisco.iosxe_config import DevicePlatform
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.nac.iosxe_keys import IOSXE_KEYS
+from gitops_ctl.documents.nac.translation import KeyRule
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -46,6 +48,7 @@ class DeviceModule:
         platforms: the values of `yang_profile.platform`.
         protocol: by which Terraform reaches a device that names none.
         last_release: the version that a hint asks to pin, if `version` is not published.
+        key_rules: the keys that the mapping tables have in another shape.
     """
 
     product: str
@@ -54,6 +57,7 @@ class DeviceModule:
     platforms: tuple[str, ...] = ()
     protocol: str = "netconf"
     last_release: str = ""
+    key_rules: KeyRule = field(default_factory=KeyRule)
 
 
 def _select_iosxe_rules(version: str) -> ModuleRules:
@@ -69,4 +73,6 @@ def _select_iosxe_rules(version: str) -> ModuleRules:
     )
 
 
-IOSXE_MODULE: Final = DeviceModule("iosxe", "1.0.0", _select_iosxe_rules, get_args(DevicePlatform))
+IOSXE_MODULE: Final = DeviceModule(
+    "iosxe", "1.0.0", _select_iosxe_rules, get_args(DevicePlatform), key_rules=IOSXE_KEYS
+)

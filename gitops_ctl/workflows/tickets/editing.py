@@ -13,7 +13,13 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.driver import read_profile
-from gitops_ctl.devices.config.history.data_edit import Files, build_device_tree, count_steps, get_value
+from gitops_ctl.devices.config.history.data_edit import (
+    Files,
+    build_device_tree,
+    count_steps,
+    describe_module_key,
+    get_value,
+)
 from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.consequences.facts import HiddenFacts
@@ -38,6 +44,7 @@ from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.edit.editor import SpliceRefused
+from gitops_ctl.documents.nac.iosxe_keys import IOSXE_KEYS
 from gitops_ctl.documents.nac.model import VARIABLE_ADVICE, ResolvedDevice, ResolvedProject
 from gitops_ctl.documents.nac.secrets import build_env_marker
 from gitops_ctl.documents.nac.sections import DataSection
@@ -105,6 +112,7 @@ class TicketPlanner:
             read_facts = partial(self._read_facts, device.object_name)
             if unsendable := find_unsendable(device.configuration, self._results[name], read_facts):
                 raise build_refusal(unsendable.problems, subject=name, hint="nothing was changed")
+            _require_own_keys(device, self._results[name])
 
         # The groups get what their devices agree on, and each device gets the rest.
         project = self._project
@@ -214,6 +222,20 @@ class TicketPlanner:
             if problem.message not in known:
                 known.add(problem.message)
                 yield problem
+
+
+def _require_own_keys(device: ResolvedDevice, result: TicketResult) -> None:
+    """Raise Refused if the ticket changes what the files have in a shape of Cisco's module."""
+    marked = _mark_secrets(device)
+    keys = list_changed_keys(marked, result.configuration) & IOSXE_KEYS.below.keys()
+    before, after = (build_data_tree(TABLES, select_keys(data, keys)) for data in (marked, result.configuration))
+    for change in diff_data(before, after):
+        # An entry that is removed, such as an interface, takes all of its keys along.
+        removed = before.find(change.steps[: count_steps(after, change.steps) + 1])
+        key = removed.key if removed and removed.kind == "entry" else change.steps
+        if problem := describe_module_key(device, before, key):
+            hint = "nothing was changed; edit that place by hand"
+            raise build_refusal([(result.find_line(change.steps), problem)], subject=device.name, hint=hint)
 
 
 def _list_changes(before: ResolvedDevice, after: ResolvedDevice) -> list[DataChange]:

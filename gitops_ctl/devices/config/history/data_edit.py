@@ -173,6 +173,8 @@ class DataEditor:
                 continue
             if has_masked(format_key(key)) or (wanted and any(map(_is_hidden, (wanted, *wanted.walk())))):
                 self._edit.left_out[format_key(key)] = "the history does not have secrets"
+            elif cause := describe_module_key(self._device, self._declared, key):
+                self._edit.left_out[format_key(key)] = f"{cause}; edit it there"
             elif wanted is None and any(_is_below(other, key) for other in unimported):
                 # Taking it out of the data would delete it from the device.
                 self._edit.left_out[format_key(key)] = "the data has no key for a word of this command"
@@ -429,6 +431,28 @@ def build_device_tree(device: ResolvedDevice, tables: TableSet) -> DataNode:
     """Return the resolved configuration of a device as a tree, with its secrets hidden."""
     secrets = {secret.pointer: secret.key for secret in device.secrets}
     return build_data_tree(tables, device.configuration, secrets)
+
+
+def describe_module_key(device: ResolvedDevice, tree: DataNode, key: DataKey) -> str:
+    """Name the line that has `key` in a shape of Cisco's module, which no edit writes; or return "" if there is none.
+
+    `tree` is that of the device's configuration.
+    """
+    pointers = []
+    for length, step in enumerate(key):
+        if (parent := tree.find(key[:length])) is None:
+            break
+        # An edit finds the entries of a list by their names, so each name in that list counts too.
+        name = step.text.partition("[")[0]
+        entries = [member for member in parent.members.values() if member.name == name]
+        pointers.append(f"{parent.pointer}/{name}")
+        pointers += (value.pointer for entry in entries for value in entry.members.values() if value.is_name)
+
+    for pointer in pointers:
+        node = device.find_node(pointer)
+        if node and node.module_key:
+            return f"{node.origin} has it as {node.module_key}, a key of Cisco's module that is read but not edited"
+    return ""
 
 
 @lru_cache(maxsize=16)  # the file of a group names many devices

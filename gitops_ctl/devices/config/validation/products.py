@@ -1,6 +1,6 @@
 """Finds the driver, the module and the mapping tables for a top-level key of Network as Code data."""
 
-from functools import cache, partial
+from functools import cache
 from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
@@ -9,7 +9,6 @@ from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.leaf_types import TableModel
-from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device import ProductModel
 from gitops_ctl.documents.nac.module import DeviceModule
@@ -33,22 +32,10 @@ def load_product_model(product: str) -> ProductModel:
     """Load the module rules and the types from the mapping tables that resolving needs for a key such as `iosxe`."""
     driver = get_product_driver(product)
     module = load_capability(driver, NAC) if supports(driver, NAC.name) else DeviceModule(product)
-    dialect = build_profile(driver).dialect
-    return ProductModel(module, partial(_find_type, dialect.tables), TableModel(dialect))
+    values = TableModel(build_profile(driver).dialect, module.key_rules)
+    return ProductModel(module, values.find_type, values)
 
 
 def find_module_defaults(product: str) -> JsonObject:
     """Return the default values of the newest Network as Code module for a product; empty for an unknown product."""
     return load_product_model(product).module.select_rules("").defaults if product in KIND_BY_PRODUCT else {}
-
-
-def _find_type(tables: TableSet, path: tuple[str, ...]) -> type | None:
-    """Return the type `list` or `dict` if the mapping tables expect one at a path of the data, otherwise None."""
-    if path[0] not in tables.keys:
-        return None
-    shape = tables.load(path[0]).shape
-    for key in path[1:]:
-        if key not in shape.children:
-            return None
-        shape = shape.children[key]
-    return list if "mappings" in shape.kinds else dict if "mapping" in shape.kinds else None

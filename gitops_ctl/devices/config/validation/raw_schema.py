@@ -1,10 +1,12 @@
 """Builds the JSON Schema of raw data files for editors. It accepts whatever the resolver accepts."""
 
+from functools import reduce
 from typing import Any, Final
 
 from gitops_ctl.devices.config.validation.products import build_product_profile, load_product_model
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.catalog import build_json_schema
+from gitops_ctl.documents.nac.translation import KeyRule
 
 _DIALECT: Final = "http://json-schema.org/draft-07/schema#"
 """The newest draft that the YAML support of common editors implements in full."""
@@ -24,8 +26,9 @@ def build_raw_schema(key: str, *, definition: str = "configuration") -> Schema:
     Files are merged, so only the names of list items are required. `definition` names the shared subschema.
     """
     profile = build_product_profile(key)
-    rules = load_product_model(key).module.select_rules("")
-    configuration = _accept_expressions(build_json_schema(profile.dialect.tables))
+    module = load_product_model(key).module
+    rules = module.select_rules("")
+    configuration = _accept_expressions(_add_module_keys(build_json_schema(profile.dialect.tables), module.key_rules))
     interface = _add_interface_keys(
         configuration["properties"].get("interfaces", {}), has_ranges=rules.has_interface_ranges
     )
@@ -80,6 +83,24 @@ def _build_mapping(properties: Schema) -> Schema:
 def _build_named_list(properties: Schema) -> Schema:
     item = {**_build_mapping({"name": _NAME, **properties}), "required": ["name"]}
     return {"type": ["array", "null"], "items": item}
+
+
+def _add_module_keys(schema: Any, rule: KeyRule) -> Schema:
+    """Return a copy of the JSON Schema of a mapping or a list, with the keys that `rule` translates."""
+    if not rule.below:
+        return dict(schema)
+    if "items" in schema:
+        return {**schema, "items": _add_module_keys(schema["items"], rule)}
+    if "properties" not in schema:
+        return dict(schema)
+
+    properties = dict(schema["properties"])
+    for key, child in rule.below.items():
+        own = reduce(lambda parent, step: parent["properties"][step], (child.to or key).split("."), schema)
+        # The translation checks a value whose form it changes.
+        added = {} if child.convert and not child.below else _add_module_keys(own, child)
+        properties[key] = {"anyOf": [properties[key], added]} if child.to and key in properties else added
+    return {**schema, "properties": properties}
 
 
 def _accept_expressions(schema: Any) -> Schema:

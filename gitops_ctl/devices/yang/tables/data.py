@@ -138,9 +138,8 @@ class DataReader:
         for key, child in source.items():
             reported = len(self._diagnostics)
             if (child_shape := shape.children.get(key)) is None:
-                self._diagnostics.append(
-                    report_unknown_key(pointer, str(key), shape.children, self._dialect.describe_command)
-                )
+                usable = (name for name, other in shape.children.items() if not other.unsupported)
+                self._diagnostics.append(report_unknown_key(pointer, str(key), usable, self._dialect.describe_command))
             elif (data := self.read(child, child_shape, f"{pointer}/{key}")) is not None:
                 mapping.items[key] = data
                 continue

@@ -12,6 +12,7 @@ from gitops_ctl.devices.yang.tables.syntax import PathTemplate, TableTemplate
 from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, find_shape
 from gitops_ctl.devices.yang.values import accepts_text
 from gitops_ctl.documents.nac.scalars import ANY_INTERFACE, DataModel
+from gitops_ctl.documents.nac.translation import KeyRule
 
 _BOOLEAN: Final = YangType("boolean")
 _INTEGER: Final = YangType("integer")
@@ -25,27 +26,43 @@ _WHOLE_NUMBER: Final = re.compile(r"[^.]*(?:\.00?)?")
 class TableModel(DataModel):
     """Tells the YAML loader which configuration keys exist, which are secret, and how to read their scalars.
 
-    The answers come from a driver's mapping tables.
+    The answers come from a driver's mapping tables. A key that `key_rules` translates gets those of our key.
     """
 
-    def __init__(self, dialect: Dialect) -> None:
+    def __init__(self, dialect: Dialect, key_rules: KeyRule) -> None:
         self._dialect = dialect
+        self._key_rules = key_rules
+
+    def find_type(self, path: tuple[str, ...]) -> type | None:
+        """Return the type `list` or `dict` if the mapping tables expect one at a path of the data, otherwise None."""
+        shapes = _find_shapes(self._dialect, self._find_own_path(path))
+        kinds = shapes[0].kinds if shapes else set()
+        return list if "mappings" in kinds else dict if "mapping" in kinds else None
+
+    def _find_own_path(self, path: tuple[str, ...]) -> tuple[str, ...]:
+        return path if _find_shapes(self._dialect, path) else self._key_rules.translate_path(path)
 
     def list_keys(self, path: tuple[str, ...]) -> Collection[str] | None:
         if not path:
             return self._dialect.tables.keys
-        shapes = _find_shapes(self._dialect, path)
+        # A key such as `hsrp` has both shapes.
+        shapes = (
+            *_find_shapes(self._dialect, path),
+            *_find_shapes(self._dialect, self._key_rules.translate_path(path)),
+        )
         if not shapes or any(shape.ignored or shape.unsupported for shape in shapes):
             return None
         converted = (leaf for shape in shapes if shape.converter for leaf in shape.converter.leaves)
-        return {key for shape in shapes for key in shape.children}.union(*(leaf.split(".") for leaf in converted))
+        keys = {key for shape in shapes for key in shape.children}.union(*(leaf.split(".") for leaf in converted))
+        return keys.union(self._key_rules.find(path).below)
 
     def is_secret(self, path: tuple[str, ...]) -> bool:
-        shapes = _find_shapes(self._dialect, path)  # an unknown key may be a misspelled `password`
+        # An unknown key may be a misspelled `password`.
+        shapes = _find_shapes(self._dialect, self._find_own_path(path))
         return not shapes or any(shape.secret for shape in shapes)
 
     def read_scalar(self, path: tuple[str, ...], text: str, value: Any) -> Any:
-        members = find_types(self._dialect, path)
+        members = find_types(self._dialect, self._find_own_path(path))
         bases = {member.base for member in members}
         is_text = any(member.base in ("string", "enumeration") and accepts_text(member, text) for member in members)
         if value is None:

@@ -44,6 +44,7 @@ _ROW_OPTIONS: Final = {
 _DECLARATION_OPTIONS: Final = {"$default", "$secret", "$ignore", "$unsupported"}
 _GROUP_OPTIONS: Final = {"$at", "$list", "$when", "$also", "$atomic", "$permanent", "$shared", "$prefix", "$blocks"}
 _OWN_MARK: Final = "+"
+_LACKING: Final = "Cisco's Terraform module has this key, but gitops-ctl cannot write it"
 
 DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "converted"]
 
@@ -189,7 +190,8 @@ class TableSet:
             shape.default = _format_constant(options.get("$default", shape.default))
             shape.secret |= options.get("$secret", False)
             shape.ignored = options.get("$ignore", "")
-            shape.unsupported = options.get("$unsupported", "")
+            reason = options.get("$unsupported", "")
+            shape.unsupported = _LACKING if reason is True else reason
         else:
             _check_options({key: None for key in options if key.startswith("$")}, _GROUP_OPTIONS, where)
             yield self._parse_group(options, shape, (*scopes, shape), where)

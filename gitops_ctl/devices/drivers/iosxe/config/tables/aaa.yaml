@@ -68,6 +68,7 @@ accounting:
   +commands_local: commands-local/commands/local
   identities:
     $list: identity/accounting-list[name={name}]
+    identity_default_start_stop_groups: {$unsupported: write it directly below aaa.accounting}
     <<: *start_stop_group_config
   identity_default_start_stop_groups: {$items: "identity/default/start-stop/group-config/group{#}/group"}
   commands:
@@ -202,3 +203,5 @@ usernames:
   password: {$to: password/password, $secret: true}
   secret_encryption: {$to: secret/encryption, $writeonly: true}
   secret: {$to: secret/secret, $secret: true}
+eap_profiles: {$unsupported: true}
+privilege_command_mappings: {$unsupported: write the same items in system.privilege_levels}

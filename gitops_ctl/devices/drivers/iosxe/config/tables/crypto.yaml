@@ -47,6 +47,8 @@ ipsec_transform_sets:
   set_transform_set: {$items: set/transform-set}
   set_ikev2_profile: set/ikev2-profile
   set_pfs_group: set/pfs/group
+  gdoi: {$unsupported: true}
+  set_group: {$unsupported: true}
 
 ikev2:
   $at: ikev2
@@ -82,6 +84,12 @@ ikev2:
     match_identity_remote_ipv6_prefixes: {$items: match/identity/remote/address/ipv6-prefix}
     match_identity_remote_keys: {$items: match/identity/remote/key-ids}
     match_inbound_only: match/inbound-only
+    authentication_local_ecdsa_sig: {$unsupported: true}
+    authentication_local_rsa_sig: {$unsupported: true}
+    authentication_remote_ecdsa_sig: {$unsupported: true}
+    authentication_remote_rsa_sig: {$unsupported: true}
+    match_certificate_maps: {$unsupported: true}
+    pki_trustpoints: {$unsupported: true}
   keyrings:
     $list: keyring[name={name}]
     peers:
@@ -110,6 +118,7 @@ ikev2:
     match_fvrf: match/fvrf/name
     match_fvrf_any: match/fvrf/any
     match_inbound_only: match/inbound-only
+    device: {$ignore: a policy is on the device whose data has it}
   proposals:
     $list: proposal[name={name}]
     encryption:
@@ -145,3 +154,4 @@ pki:
     +serial_number_none: serial-number/none
     +subject_alt_name: subject-alt-name
     +vrf: vrf
+gdoi: {$unsupported: true}

@@ -25,6 +25,11 @@ instances:
     route_target_imports: {$items: "route-target-v2/import[rt-value={.}]"}
     route_target_exports: {$items: "route-target-v2/export[rt-value={.}]"}
     multicast_advertise: multicast/advertise
+    auto_route_target_legacy: {$unsupported: write auto_route_target}
+    route_target_legacy: &single_target {$unsupported: write route_target_imports and route_target_exports}
+    route_target_both_legacy: *single_target
+    route_target_export_legacy: *single_target
+    route_target_import_legacy: *single_target
 ethernet_segments:
   $list: evpn-ethernet-segment/evpn/ethernet-segment[es-value={es_value}]
   df_election_wait_time: df-election/wait-time
@@ -36,3 +41,4 @@ ethernet_segments:
     - $to: identifier/type[identifier-type=3]/system-mac
       $when: .!~^([^.]*\.){8}[^.]*$
       $convert: dotted_mac
+flooding_suppression_address_resolution_disable: {$unsupported: true}

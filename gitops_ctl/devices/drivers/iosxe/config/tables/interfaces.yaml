@@ -65,6 +65,11 @@ $blocks:
       - traffic-filter[direction=out]/access-list
       - {$to: "traffic-filter[direction=out]", $value: true, $read: never}
     +dhcp_relay_destinations: {$items: "dhcp/relay/destination/address[ipv6-address={.}]"}
+    dhcp_client_pd: {$unsupported: true}
+    dhcp_client_pd_rapid_commit: {$unsupported: true}
+    dhcp_relay_option_vpn: {$unsupported: true}
+    dhcp_relay_trust: {$unsupported: true}
+    dhcp_servers: {$unsupported: true}
     +eigrp_autonomous_systems: {$items: "router-eigrp/eigrp[as-number={.}]"}
     +ospf_process_id: {$to: ospf/process/id, $when: ospf_area}
     +ospf_area: {$to: ospf/process/area, $when: ospf_process_id}
@@ -183,7 +188,15 @@ $blocks:
       bsr_border: bsr-border
       dr_priority: dr-priority
 
+  hsrp_options: &hsrp_options
+    hsrp_mac_refresh: {$unsupported: true}
+    hsrp_redirect_timers_advertisement: {$unsupported: true}
+    hsrp_redirect_timers_holddown: {$unsupported: true}
+    hsrp_redirect_unknown: {$unsupported: true}
+    hsrp_use_bia_scope_interface: {$unsupported: true}
+
   gateway: &gateway
+    <<: *hsrp_options
     vrrp_v2:
       $list: vrrp/vrrp-group-v2[group-id={group_id}]
       description: description
@@ -234,6 +247,7 @@ $blocks:
       use_bia: use-bia
       groups:
         $list: standby-list[group-number={group_id}]
+        ip: {$unsupported: it must be true exactly if the group has an IPv4 address}
         name: name
         follow: follow
         mac_address: {$to: mac-address, $convert: dotted_mac}
@@ -603,6 +617,7 @@ port_channels:
     ipv4:
       <<: *ipv4
       dhcp_relay_source_interface_type: *missing
+      dhcp_relay_source_interface_id: *missing
       dhcp_relay_information_option_vpn_id: *missing
       dhcp_snooping_trust: *missing
 vlans:
@@ -622,7 +637,7 @@ bdis:
   $list: BDI[name={id}]
   mac_address: mac-address
   ip_mtu: ip/mtu
-  <<: *basic
+  <<: [*hsrp_options, *basic]
   +hsrp: *hsrp
 +virtual_port_groups:
   $list: VirtualPortGroup[name={id}]
@@ -638,12 +653,17 @@ tunnels:
   tunnel_mode_ipsec_ipv4: {$first: [tunnel/mode/ipsec/ipv4, tunnel/mode/ipsec/ipv4-mode]}
   tunnel_mode_gre_multipoint: tunnel/mode/gre-config/multipoint
   tunnel_protection_ipsec_profile: tunnel/protection/ipsec/profile-option/name
+  tunnel_protection_ipsec_profile_legacy: {$unsupported: write tunnel_protection_ipsec_profile}
   tunnel_key: tunnel/key
   tunnel_bandwidth_transmit: tunnel/bandwidth/transmit
   tunnel_bandwidth_receive: tunnel/bandwidth/receive
   ip_nhrp_authentication: {$to: ip/nhrp-v4/nhrp/authentication, $secret: true}
   ip_nhrp_network_id: ip/nhrp-v4/nhrp/network-id
-  ip_nhrp_nhs: {$list: "ip/nhrp-v4/nhrp/nhs/ipv4[ipv4={ipv4}]"}
+  ip_nhrp_nhs:
+    $list: ip/nhrp-v4/nhrp/nhs/ipv4[ipv4={ipv4}]
+    nbma_ipv4: {$unsupported: true}
+  ip_nhrp_map_multicast_dynamic: {$unsupported: true}
+  ip_nhrp_map_multicast_nbma_ipv4: {$unsupported: true}
   ip_nhrp_maps:
     $list: ip/nhrp-v4/nhrp/map/dest-ipv4[dest-ipv4={dest_ipv4}]
     nbma_ipv4: nbma-ipv4[nbma-ipv4={.}]

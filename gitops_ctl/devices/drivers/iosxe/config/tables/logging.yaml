@@ -69,3 +69,4 @@ hosts:
   - {<<: [*udp, *ipv6_vrf], $when: "ip~: && vrf && transport_udp_ports"}
   - {<<: [*tcp, *ipv6_vrf], $when: "ip~: && vrf && transport_tcp_ports"}
   - {<<: [*tls, *ipv6_vrf], $when: "ip~: && vrf && transport_tls_ports"}
+rate_limit: {$unsupported: "only `type: all` with a `rate` can be written"}

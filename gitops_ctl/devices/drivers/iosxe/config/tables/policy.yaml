@@ -140,6 +140,7 @@ policy_maps:
       service_policy: service-policy
   events:
     $list: event[event-type={event_type}]
+    name: {$ignore: the type names an event}
     match_type: match-type
     classes:
       $list: class-number[number={number}]
@@ -187,3 +188,4 @@ policy_maps:
         # Module 0.1.0
         authenticate_using_aaa_authc_list: authenticate/using/aaa/authc-list
         authenticate_using_aaa_authz_list: authenticate/using/aaa/authz-list
+parameter_map_webauth_global: {$unsupported: true}

@@ -429,6 +429,7 @@ bgp:
   router_id: bgp/router-id/ip-id
   graceful_restart: {$first: [bgp/gr-options/graceful-restart, bgp/graceful-restart]}
   update_delay: bgp/update-delay
+  asnotation_dot: {$unsupported: true}
   +always_compare_med: bgp/always-compare-med
   +deterministic_med: bgp/deterministic-med
   +cluster_id: bgp/cluster-id
@@ -517,6 +518,13 @@ bgp:
           advertisement_interval: advertisement-interval
     ipv6_unicast:
       $at: no-vrf/ipv6[af-name=unicast]
+      admin_distances: {$unsupported: true}
+      aggregate_addresses: {$unsupported: true}
+      distance_bgp_external: {$unsupported: true}
+      distance_bgp_internal: {$unsupported: true}
+      distance_bgp_local: {$unsupported: true}
+      maximum_paths_ebgp: {$unsupported: true}
+      maximum_paths_ibgp: {$unsupported: true}
       networks:
         $list: ipv6-unicast/network[number={network}]
         <<: *bgp_network
@@ -625,3 +633,5 @@ ospf_processes:
   shutdown: shutdown
   address_family_ipv4: {$at: address-family/ipv4/unicast, <<: *ospfv3_family}
   address_family_ipv6: {$at: address-family/ipv6/unicast, <<: *ospfv3_family}
+  address_family_ipv4_vrfs: {$unsupported: true}
+  address_family_ipv6_vrfs: {$unsupported: true}

@@ -103,6 +103,8 @@ traps:
   bfd: bfd
   bgp: snmp:bgp
   bgp_cbgp2: bgp/cbgp2
+  bgp_cbgp2_state_changes: {$unsupported: true}
+  bgp_cbgp2_threshold_prefix: {$unsupported: true}
   cbgp2: bgp-traps/cbgp2
   bridge_newroot: bridge/newroot
   bridge_topologychange: bridge/topologychange
@@ -179,6 +181,8 @@ traps:
   ospf_shamlink_neighbor: ospf-config/cisco-specific/state-change/shamlink/neighbor
   ospfv3_config_errors: ospfv3-config/errors/enable
   ospfv3_config_state_change: ospfv3-config/state-change/enable
+  ospfv3_errors_legacy: {$unsupported: write ospfv3_config_errors}
+  ospfv3_state_change_legacy: {$unsupported: write ospfv3_config_state_change}
   pim_invalid_pim_message: pim/invalid-pim-message
   pim_neighbor_change: pim/neighbor-change
   pim_rp_mapping_change: pim/rp-mapping-change

@@ -71,6 +71,11 @@ switchport:
     vlans: {$to: vlans, $convert: vlan_set}
     ids: &moved {$unsupported: "module 1.0.0 has it below `vlans`; write `trunk_allowed_vlans: {vlans: {ids, ranges}}`"}
     ranges: *moved
+    add: {$unsupported: true}
+    except: {$unsupported: true}
+    remove: {$unsupported: true}
+  trunk_allowed_vlans_legacy: {$unsupported: write trunk_allowed_vlans}
+  enable: {$unsupported: true}
   $also: {$to: trunk/allowed/vlan/all, $when: "mode=trunk && !trunk_allowed_vlans"}
 spanning_tree:
   $at: spanning-tree
