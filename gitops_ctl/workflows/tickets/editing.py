@@ -231,8 +231,10 @@ def _require_own_keys(device: ResolvedDevice, result: TicketResult) -> None:
     before, after = (build_data_tree(TABLES, select_keys(data, keys)) for data in (marked, result.configuration))
     for change in diff_data(before, after):
         # An entry that is removed, such as an interface, takes all of its keys along.
-        removed = before.find(change.steps[: count_steps(after, change.steps) + 1])
-        key = removed.key if removed and removed.kind == "entry" else change.steps
+        removed = (
+            before.find(change.steps[: n + 1]) for n in range(count_steps(after, change.steps), len(change.steps))
+        )
+        key = next((node.key for node in removed if node and node.kind == "entry"), change.steps)
         if problem := describe_module_key(device, before, key):
             hint = "nothing was changed; edit that place by hand"
             raise build_refusal([(result.find_line(change.steps), problem)], subject=device.name, hint=hint)
