@@ -1,5 +1,5 @@
 # Changing the kube-proxy mode requires consent: the annotation must name the new mode. `gitops-ctl check` and Syncs
-# evaluate this policy too, so it must not use anything that only an API server knows.
+# apply the same rule in Python, and a test compares the two.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

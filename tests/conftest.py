@@ -48,6 +48,7 @@ __all__ = [
 pytest_plugins = [
     "tests.support.runner.components",
     "tests.support.runner.levels",
+    "tests.support.runner.libraries",
     "tests.support.runner.resumption",
     "tests.support.runner.sampling",
     "tests.support.runner.session",

@@ -9,16 +9,16 @@ cd "$(dirname "$0")/.."
 MODE=${1:-dev}
 UV_VERSION=0.14.1
 PYTHON_IS_NAMED=${PYTHON:+yes}
-# Minor versions of Python 3. The tests need libraries that have no wheel for the newest one that runs the product.
+# Minor versions of Python 3. Some tests need libraries that have no wheel for the newest one, and are left out there.
 OLDEST=14
-NEWEST_FOR_TESTS=14
+NEWEST_FOR_ALL_TESTS=14
 NEWEST=15
 
 is_supported() { # is_supported PYTHON NEWEST
     "$1" -c "import sys; sys.exit(not (3, $OLDEST) <= sys.version_info[:2] <= (3, $2))" 2>/dev/null
 }
-find_python() { # prints the first Python that can run the tests too, or else the demos
-    for limit in $NEWEST_FOR_TESTS $NEWEST; do
+find_python() { # prints the first Python that can run all tests, or else the product
+    for limit in $NEWEST_FOR_ALL_TESTS $NEWEST; do
         for name in python3 python3.15 python3.14; do
             if is_supported "$name" "$limit" && "$name" -c 'import ensurepip, venv' 2>/dev/null; then
                 echo "$name"
@@ -80,18 +80,15 @@ if [ -n "$missing" ]; then
     echo "install: $install$packages" >&2
     exit 1
 fi
-if [ "$MODE" = runtime ]; then
-    newest=$NEWEST purpose="gitops-ctl needs Python 3.$OLDEST or 3.$NEWEST" target=demo
-else
-    newest=$NEWEST_FOR_TESTS purpose="the tests and checks need Python 3.$NEWEST_FOR_TESTS" target=test
-fi
+target=test
+[ "$MODE" != runtime ] || target=demo
 require_supported() { # require_supported PYTHON
-    ! is_supported "$1" "$newest" || return 0
-    echo "$1 is $("$1" -V 2>&1); $purpose" >&2
+    ! is_supported "$1" $NEWEST || return 0
+    echo "$1 is $("$1" -V 2>&1); gitops-ctl needs Python 3.$OLDEST or 3.$NEWEST" >&2
     other=$(find_python)
-    if ! is_supported "$other" "$newest"; then
-        other=python3.$NEWEST_FOR_TESTS
-        echo "install: Python 3.$NEWEST_FOR_TESTS, from this system's packages or with: uv python install 3.$NEWEST_FOR_TESTS" >&2
+    if ! is_supported "$other" $NEWEST; then
+        other=python3.$NEWEST_FOR_ALL_TESTS
+        echo "install: Python 3.$NEWEST_FOR_ALL_TESTS, from this system's packages or with: uv python install 3.$NEWEST_FOR_ALL_TESTS" >&2
     fi
     echo "run: rm -rf .venv && make $target PYTHON=$other" >&2
     exit 1

@@ -35,9 +35,7 @@ class OptionalLibrary:
 
 
 CEL_LIBRARY: Final = OptionalLibrary(
-    "cel-expr-python",
-    "cel_expr_python",
-    "health check expressions, changes of the kube-proxy mode, and policies and CRD rules in `check`",
+    "cel-expr-python", "cel_expr_python", "health check expressions, and policies and CRD rules in `check`"
 )
 JSONNET_LIBRARY: Final = OptionalLibrary("gojsonnet", "_gojsonnet", "Syncs that render Jsonnet")
 

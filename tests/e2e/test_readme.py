@@ -1,9 +1,8 @@
 """The README's quick start: `gitops-ctl demo` runs its scenario, exits with 0 and leaves nothing running.
 
-The command uses a private state directory and the shared program cache.
+The command runs from the wheel on the newest Python. It uses a private state directory and the shared program cache.
 """
 
-import sys
 from pathlib import Path
 
 import pytest
@@ -53,13 +52,14 @@ LAB_STORY = (
     [pytest.param((), CAMPUS_STORY, id="campus"), pytest.param(("lab",), LAB_STORY, marks=pytest.mark.slow, id="lab")],
 )
 def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
-    tmp_path: Path, arguments: tuple[str, ...], scenario: tuple[str, ...]
+    tmp_path: Path, latest_python_programs: Path, arguments: tuple[str, ...], scenario: tuple[str, ...]
 ) -> None:
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "git").symlink_to(find_git())
     terminal = open_terminal(tmp_path)
-    done = terminal.execute(sys.executable, "-m", "gitops_ctl", "demo", *arguments, environment={"PATH": str(programs)})
+    command = str(latest_python_programs / "gitops-ctl")
+    done = terminal.execute(command, "demo", *arguments, environment={"PATH": str(programs)})
     assert_printed(done.out, scenario)
     assert len(done.out.splitlines()) <= 120
     assert "Traceback" not in done.err

@@ -128,8 +128,10 @@ def start_site(home, programs=None, *, has_queues=False):
 
 @pytest.mark.ci
 @pytest.mark.needs("gitea")
-def test_the_cluster_moves_to_cilium_and_back_by_git_and_the_forge(tmp_path):
-    with start_site(tmp_path) as reader:
+def test_the_cluster_moves_to_cilium_and_back_by_git_and_the_forge_on_the_newest_python(
+    tmp_path, latest_python_programs
+):
+    with start_site(tmp_path, latest_python_programs) as reader:
         reader.follow("Replace kube-proxy with Cilium")
         assert reader.read_cilium_mode() == "true"
 

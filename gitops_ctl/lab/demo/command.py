@@ -6,7 +6,6 @@ from functools import partial
 import click
 
 from gitops_ctl.cli.output import echo
-from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.core.tasks import run_loop
 from gitops_ctl.lab.demo.campus.environment import start_campus
 from gitops_ctl.lab.demo.campus.scenario import CampusScenario
@@ -70,7 +69,6 @@ def cni(*, keep: bool, separate: bool, helm_job: bool) -> None:
     The Cilium values are changed through pull requests. Kubernetes and Gitea are real; nodes and machines are
     simulated.
     """
-    CEL_LIBRARY.require("a change of spec.cni.kubeProxy")
     start, scenario = (start_helm_demo, HelmJobScenario) if helm_job else (start_cni, MigrationScenario)
     run_loop(run_demo("demo cni", partial(start, separate=separate), scenario, keep=keep, write_line=_write_line))
 

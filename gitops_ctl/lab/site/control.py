@@ -11,7 +11,6 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
-from gitops_ctl.core.libraries import CEL_LIBRARY
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.system.file_lock import lock_path
@@ -76,7 +75,6 @@ def _clear_directory(site: SiteDirectory) -> Path | None:
 
 async def _fetch_programs(site: SiteDirectory, *, has_queues: bool, progress: ProgressDisplay) -> None:
     """Get what the site's process will run, here, where the user sees the progress and any error."""
-    CEL_LIBRARY.require("the site's move to Cilium")
     find_git()
     await find_binaries(progress=progress)
     await find_gitea(progress=progress)

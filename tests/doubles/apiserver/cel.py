@@ -1,4 +1,8 @@
-"""Compile `x-kubernetes-validations` rules and evaluate them over plain JSON."""
+"""Compile `x-kubernetes-validations` rules and evaluate them over plain JSON.
+
+Without the CEL library, the double enforces schemas but none of these rules. A test that depends on one has the mark
+`library("cel-expr-python")`.
+"""
 
 import hashlib
 import re
@@ -6,12 +10,16 @@ from functools import cache, lru_cache
 from typing import Any, TypeAlias
 
 import msgspec
-from cel_expr_python import cel
-from cel_expr_python.ext import ext_optional, ext_strings
 
 from gitops_ctl.core.duration import parse_nanoseconds
+from gitops_ctl.core.libraries import CEL_LIBRARY
 from tests.doubles.apiserver.answers import not_implemented
 from tests.doubles.apiserver.schema_facts import ANY, Fact, Schema
+
+_HAS_CEL = CEL_LIBRARY.is_installed
+if _HAS_CEL:
+    from cel_expr_python import cel
+    from cel_expr_python.ext import ext_optional, ext_strings
 
 Members: TypeAlias = dict[str, "Members"]
 """A part of a tree, by the names that lead to it; without any, all of it."""
@@ -72,7 +80,7 @@ class Rules:
 
     def compile(self, text: str) -> Any:
         try:
-            return _compiled(text)
+            return _compiled(text) if _HAS_CEL else None
         except Exception as error:
             raise not_implemented(f"the expression {text!r}: {error}") from error
 
@@ -82,6 +90,8 @@ class Rules:
         Raises:
             RuleFailed: it is neither true nor false.
         """
+        if not _HAS_CEL:
+            return True
         read = _read_by(text)
         value, old = _only(read, value), _only(read, old)
         # Passing a value to the engine takes far longer than encoding it as JSON, and scenarios repeat their requests.

@@ -103,6 +103,7 @@ def test_a_check_with_policies_fails(tmp_path, capsys):
     assert ErrorCode.LIBRARY_MISSING.label in capsys.readouterr().err
 
 
+@pytest.mark.library("cel-expr-python")
 def test_the_rules_of_a_crd_are_named_as_not_checked_and_that_result_is_not_reused(tmp_path, capsys, monkeypatch):
     write_files(tmp_path, {"crd.yaml": DEFINITION, "range.yaml": RANGE})
 
@@ -169,11 +170,11 @@ def test_only_a_health_check_with_an_expression_is_refused():
 
 
 @pytest.mark.usefixtures("without_libraries")
-@pytest.mark.parametrize(("mode", "expected"), [("replaced", ErrorCode.LIBRARY_MISSING), ("enabled", None)])
-def test_only_a_change_of_the_kube_proxy_mode_is_held(mode, expected):
-    consent = {"annotations": {"ichor.maesh.dev/confirm-kube-proxy-switch": mode}}
+@pytest.mark.parametrize(("consent", "expected"), [("replaced", None), ("enabled", ErrorCode.CONSENT_MISSING)])
+def test_the_consent_to_a_kube_proxy_mode_needs_no_library(consent, expected):
+    metadata = {"annotations": {"ichor.maesh.dev/confirm-kube-proxy-switch": consent}}
 
-    hold = check_consent(HoldInputs({"metadata": consent, "spec": {"cni": {"kubeProxy": mode}}}, {"spec": {}}))
+    hold = check_consent(HoldInputs({"metadata": metadata, "spec": {"cni": {"kubeProxy": "replaced"}}}, {"spec": {}}))
 
     assert (hold and hold.code) is expected
 

@@ -70,18 +70,15 @@ def test_the_demo_asks_for_python_and_git_only(programs: Path) -> None:
     assert setup(programs, "runtime").stderr.splitlines()[0] == "missing: python3 git"
 
 
-@pytest.mark.parametrize(
-    ("mode", "minor", "supported"),
-    [("runtime", 13, "3.14 or 3.15"), ("runtime", 16, "3.14 or 3.15"), ("dev", 15, "need Python 3.14\n")],
-)
-def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode: str, minor: int, supported: str):
+@pytest.mark.parametrize(("mode", "minor"), [("runtime", 13), ("runtime", 16), ("dev", 16)])
+def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode: str, minor: int):
     (programs / "git").symlink_to("/usr/bin/true")
     add_python(programs / "python3", minor)
 
     done = setup(programs, mode, python="")
 
     assert (done.returncode, done.stdout) == (1, "")
-    assert all(text in done.stderr for text in (f"Python 3.{minor}.1", supported, "PYTHON=python3.14"))
+    assert all(text in done.stderr for text in (f"Python 3.{minor}.1", "3.14 or 3.15", "PYTHON=python3.14"))
 
 
 @pytest.mark.parametrize(
@@ -94,7 +91,7 @@ def test_an_unsupported_python_is_named_with_one_that_works(programs: Path, mode
         ({"python3": 14, "python3.15": 15}, "python3"),
     ],
 )
-def test_the_demo_prefers_a_python_that_can_run_the_tests_too(programs: Path, minors: dict[str, int], chosen: str):
+def test_the_demo_prefers_a_python_that_can_run_all_tests(programs: Path, minors: dict[str, int], chosen: str):
     (programs / "git").symlink_to("/usr/bin/true")
     for name, minor in minors.items():
         add_python(programs / name, minor)
@@ -102,9 +99,16 @@ def test_the_demo_prefers_a_python_that_can_run_the_tests_too(programs: Path, mi
     assert setup(programs, "runtime", python="").stdout.split()[-1] == chosen
 
 
-def test_the_tests_refuse_an_environment_that_the_demo_made_with_a_newer_python(programs: Path) -> None:
+def test_the_tests_accept_the_newest_python(programs: Path) -> None:
     (programs / "git").symlink_to("/usr/bin/true")
-    add_python(programs / ".venv/bin/python", 15)
+    add_python(programs / "python3", 15)
+
+    assert setup(programs, "dev", python="").stdout.split()[-1] == "python3"
+
+
+def test_the_tests_refuse_an_environment_with_an_unsupported_python(programs: Path) -> None:
+    (programs / "git").symlink_to("/usr/bin/true")
+    add_python(programs / ".venv/bin/python", 13)
     add_python(programs / "python3.14", 14)
 
     done = setup(programs, "dev", python="")

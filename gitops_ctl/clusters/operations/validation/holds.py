@@ -1,31 +1,22 @@
 """Keep a Sync from applying a change of a TalosCluster's kube-proxy mode without consent, or during a migration.
 
-The consent rule is `policies/kube-proxy-consent.yaml`, the same policy that the API server enforces. Where the signers
-of the commits are known, a consent that is void or that no signer introduced counts as missing.
+The API server enforces the same consent rule with `policies/kube-proxy-consent.yaml`. Where the signers of the commits
+are known, a consent that is void or that no signer introduced counts as missing.
 """
 
-from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_GROUP, VERSION
-from gitops_ctl.api.schemas.manifests import find_manifest
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.core.libraries import CEL_LIBRARY
-from gitops_ctl.documents.cel.match_resources import AdmissionSubject
-from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
-if TYPE_CHECKING:
-    from gitops_ctl.documents.cel.admission_policy import PolicyEngine
-
 TALOS_CLUSTER: Final = GroupKind(ICHOR_GROUP, "TalosCluster")
 CONSENT: Final = format_pointer(("metadata", "annotations", ANNOTATION_CONFIRM_SWITCH))
 MODE: Final = "/spec/cni/kubeProxy"
-_POLICY_FILE: Final = "kube-proxy-consent.yaml"
 _DEFAULT: Final = "enabled"
 _CNI: Final = "cni"
 
@@ -73,20 +64,22 @@ def _running_target(obj: JsonObject) -> str:
 def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
     """Return an error if an update of a TalosCluster changes its kube-proxy mode without consent; otherwise None.
 
-    The update must pass the consent policy. Where the signers are known, one must have introduced the consent
-    annotation.
+    The consent annotation must name the new mode. Where the signers are known, one must have introduced it.
     """
-    if request.old is None:
+    mode = get_mode(request.new)
+    if request.old is None or get_mode(request.old) == mode:
         return None
-    if not CEL_LIBRARY.is_installed:
-        return _hold_unchecked_change(request.old, request.new)
-    subject = AdmissionSubject(request.new, request.old, ICHOR_GROUP, VERSION, "talosclusters")
-    if denials := consent_policy().evaluate(subject):
-        message = denials[0].message.removeprefix(_prefix())
+
+    consent = get_str(request.new, "metadata", "annotations", ANNOTATION_CONFIRM_SWITCH)
+    if consent != mode:
+        problem = f"the consent is for {consent}" if consent else "nobody consents"
+        message = (
+            f"spec.cni.kubeProxy changes from {get_mode(request.old)} to {mode}, and {problem}; "
+            f"under metadata.annotations belongs {ANNOTATION_CONFIRM_SWITCH}: {mode}"
+        )
         return ObjectDiagnostic(ErrorCode.CONSENT_MISSING, message, CONSENT, consent=_get_due_consent(request))
-    if request.authors is None or get_mode(request.new) == get_mode(request.old):
-        return None
-    if request.authors.get_introducer(CONSENT) is not None:
+
+    if request.authors is None or request.authors.get_introducer(CONSENT) is not None:
         return None
     void = request.authors.get_void_reason(CONSENT)
     reason = void or (
@@ -94,7 +87,7 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
     )
     return ObjectDiagnostic(
         ErrorCode.CONSENT_MISSING,
-        f"the consent to {get_mode(request.new)} is not valid: {reason}",
+        f"the consent to {mode} is not valid: {reason}",
         CONSENT,
         consent=_get_due_consent(request),
     )
@@ -102,33 +95,3 @@ def check_consent(request: HoldInputs) -> ObjectDiagnostic | None:
 
 def _get_due_consent(request: HoldInputs) -> tuple[str, str]:
     return ANNOTATION_CONFIRM_SWITCH, get_mode(request.new)
-
-
-def _hold_unchecked_change(old: JsonObject, new: JsonObject) -> ObjectDiagnostic | None:
-    """Hold each change of the mode, since the policy cannot be evaluated. It passes every other update."""
-    if get_mode(new) == get_mode(old):
-        return None
-    code = ErrorCode.LIBRARY_MISSING
-    # The status of a held object has no field for a hint.
-    message = f"{CEL_LIBRARY.describe_need('a change of spec.cni.kubeProxy')}; {code.fix}"
-    return ObjectDiagnostic(code, message, MODE)
-
-
-@cache
-def consent_policy() -> PolicyEngine:
-    """Compile and cache the bundled admission policy that requires consent to a change of kube-proxy mode.
-
-    Raises:
-        FileNotFoundError: the installation has no policies.
-        Refused: the policy cannot be compiled (code RULE).
-    """
-    # Importing CEL takes longer than most checks, so do it only when a TalosCluster has changed.
-    from gitops_ctl.documents.cel.admission_policy import compile_policies  # noqa: PLC0415
-
-    data = (find_manifest("policies") / _POLICY_FILE).read_bytes()
-    return compile_policies(document.tree for document in load(data, file=_POLICY_FILE).documents)
-
-
-@cache
-def _prefix() -> str:
-    return f"policy {consent_policy().policies[0].name}: "

@@ -26,7 +26,7 @@ from gitops_ctl.documents.cel.expressions import CelExpression, EvaluationError,
 from tests.support.api.violations import full_objects
 from tests.support.runner.hypothesis_profiles import examples
 
-pytestmark = [pytest.mark.property, pytest.mark.ci]
+pytestmark = [pytest.mark.property, pytest.mark.ci, pytest.mark.library("cel-expr-python")]
 
 FULL = full_objects()
 MODELS = {get_custom_kind(model).kind: model for model in ALL_KINDS}

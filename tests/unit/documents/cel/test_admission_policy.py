@@ -11,6 +11,8 @@ from gitops_ctl.documents.cel.match_resources import AdmissionSubject
 from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 
+pytestmark = pytest.mark.library("cel-expr-python")
+
 
 def policy(*validations, name="no-latest", resources=("configmaps",), groups=("",), **spec):
     rules = [

@@ -12,6 +12,8 @@ from gitops_ctl.core.sandbox.function import Sandbox
 from gitops_ctl.documents.cel.expressions import EvaluationError, compile_condition
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 
+pytestmark = pytest.mark.library("cel-expr-python")
+
 
 @pytest.fixture(scope="module")
 def guard() -> Iterator[HealthSandbox]:
