@@ -1,8 +1,8 @@
 """Render the rules by which the consequences of a change are judged."""
 
 from gitops_ctl.devices.consequences.link_rules import LINK_RULES
-from gitops_ctl.devices.drivers.iosxe.config.summary.quiet_keys import HARMLESS, JUDGED
-from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged_subjects import DEFINITIONS, SUBJECTS
+from gitops_ctl.devices.consequences.removals.keys import DEFINITIONS, GUARDS, HARMLESS, MODELLED, REPLACEMENTS
+from gitops_ctl.devices.consequences.removals.subjects import SUBJECTS
 
 
 def render_link_rules() -> str:
@@ -30,39 +30,55 @@ def render_unjudged() -> str:
     lines = [
         "# What is not judged",
         "",
-        "The preview of a change follows VLANs, routes and IPv4 access lists. A change of any other setting gets one",
-        "line, unless that setting is [harmless](#keys-that-get-no-line):",
+        "The preview of a change follows VLANs, routes and IPv4 access lists. If a change removes or replaces any other",
+        "setting that is in use, it is [held](../howto/outages.md#if-a-removal-is-held):",
         "",
         "```text",
-        "unknown: core: not judged: BGP, `storm_control.broadcast_level`",
+        "unknown: edge: may cut off what depends on a tunnel or IPsec; nothing shows that this is safe. To settle that, …",
+        "  because edge Tunnel1 replaces `tunnel_destination_ipv4` (data/devices/edge.nac.yaml:31)",
         "```",
         "",
-        "That holds nothing: review that part yourself. A setting that is already the cause of another",
-        "[consequence](consequences.md) gets no such line.",
+        "An addition is not held. If no table below has its key, it gets the line `not judged`: review that part yourself.",
         "",
-        "Most settings are named by their key. These have a name:",
+        "In the tables, a key includes all below it. `*` stands for any text, `?` for one character, and `interface` for each",
+        "interface with its templates.",
         "",
-        "| Not judged | Example | Only if it is removed or replaced |",
-        "|---|---|---|",
-        *(f"| {row.words} | `{row.example}` | {'yes' if row.may_be_added else ''} |" for row in SUBJECTS),
+        "## What is not in use",
         "",
-        "A new filter, password or `shutdown` on one of these counts as a replacement. A newly applied access list that the data",
-        "lacks is named too. So is any edit of one of these objects, while one of those keys of the data names it:",
+        "- An interface that is shut down, a port without a link, and a port without settings or a neighbor.",
+        "- A desk's port that moves to another VLAN, or is the only one that the change edits on its switch. That is no",
+        "  worse than to shut it.",
+        f"- An object that no setting in use names: {_format_keys(DEFINITIONS)}.",
         "",
-        "| Object | Named by |",
+        "## What clears a removal",
+        "",
+        "A consent calls each row `SWITCH:setting-NAME`. Any other key has the name of its first step.",
+        "",
+        "| The line names | Name | Keys | It is free if |",
+        "|---|---|---|---|",
+        *(f"| {row.words} | `{row.name}` | {_format_keys(row.keys)} | {row.unless} |" for row in SUBJECTS),
+        "",
+        "## Additions that count as a replacement",
+        "",
+        "A new `deny` in front of a `permit` is one, and so is the first entry of a list that a setting names.",
+        "",
+        "| Addition | Keys |",
         "|---|---|",
-        *(f"| {row.noun} | {', '.join(f'`{key}`' for key in row.users.split())} |" for row in DEFINITIONS),
+        f"| A guard, whose removal is free | {_format_keys(GUARDS)} |",
+        *(f"| {words} | {_format_keys(keys)} |" for words, keys in REPLACEMENTS.items()),
         "",
-        "## Keys that get no line",
-        "",
-        "A key includes all below it. `*` stands for any text, and `interface` for each interface and template.",
+        "## Keys that get no such line",
         "",
         "| Harmless | Keys |",
         "|---|---|",
-        *(f"| {words} | `{'`, `'.join(keys.split())}` |" for words, keys in HARMLESS.items()),
+        *(f"| {words} | {_format_keys(keys)} |" for words, keys in HARMLESS.items()),
         "",
-        "| Judged | Keys |",
+        "| [Judged](consequences.md) | Keys |",
         "|---|---|",
-        *(f"| {words} | `{'`, `'.join(keys.split())}` |" for words, keys in JUDGED.items()),
+        *(f"| {words} | {_format_keys(keys)} |" for words, keys in MODELLED.items()),
     ]
     return "\n".join((*lines, ""))
+
+
+def _format_keys(keys: str) -> str:
+    return ", ".join(f"`{key}`" for key in keys.split())

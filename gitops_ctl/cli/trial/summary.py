@@ -4,9 +4,12 @@ from collections import Counter
 from collections.abc import Iterable
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.consequences.filters.text import encode_list_edit
 from gitops_ctl.devices.consequences.model import Level
+from gitops_ctl.workflows.trial.changes import SwitchChange
 from gitops_ctl.workflows.trial.verdict import LOCKOUT, BackupSite, TrialVerdict
 from gitops_ctl.workflows.twins.cabling.records import ProblemKind
 from gitops_ctl.workflows.twins.cabling.report import list_uncabled
@@ -70,15 +73,29 @@ def _count_doubts(verdict: TrialVerdict) -> dict[str, int]:
         ),
         "switches without a second text": len(site.uncompared),
     }
-    if not verdict.is_harmful:  # then the rest of the network does not matter
+    if not verdict.is_harmful or not any(map(_edits_links, verdict.changes or ())):  # then the cables do not matter
         return counts
 
+    changed = {change.name for change in verdict.changes or ()}
     failed = [item for item in site.cabling.problems if item.reason is not ProblemKind.NOT_CONNECTED]
     return counts | {
-        "switches without a cable": len(list_uncabled(site.ports, site.cabling)),
+        "switches without a cable": len(changed.intersection(list_uncabled(site.ports, site.cabling))),
         "doubtful lines about cables": len(failed),
         "changed ports that are taken to have no link": _count_changed_spares(verdict),
     }
+
+
+def _edits_links(change: SwitchChange) -> bool:
+    """Return True if a change does more to a trunk or a routed port than to allow further VLANs."""
+    if change.before is None:
+        return False
+    new = dict(change.switch.list_ports())
+    for name, old in change.before.summary.switch.list_ports():
+        kept = new.get(name)
+        is_extended = kept is not None and kept == replace(old, allowed=old.allowed | kept.allowed)
+        if old.mode in ("trunk", "routed") and not old.is_shut and not is_extended:
+            return True
+    return False
 
 
 def _count_changed_spares(verdict: TrialVerdict) -> int:

@@ -28,11 +28,12 @@ from gitops_ctl.devices.consequences.redundancy import (
     list_lost_routed_links,
     list_moved_roots,
     list_narrowed_gateways,
-    list_unannounced_gateways,
 )
+from gitops_ctl.devices.consequences.removals.findings import FindingJudge
+from gitops_ctl.devices.consequences.removals.judge import RemovalJudge
 from gitops_ctl.devices.consequences.routing.losses import RouteJudge
-from gitops_ctl.devices.consequences.switch import Switch, may_worsen
-from gitops_ctl.devices.consequences.unknown_ends import list_lost_next_hops, list_retagged_exits, list_unknown_ends
+from gitops_ctl.devices.consequences.switch import Switch, has_edits, may_worsen
+from gitops_ctl.devices.consequences.unknown_ends import list_lost_next_hops, list_unknown_ends
 
 MAX_JUDGED_WAVES: Final = 8
 """Each state between two waves costs as much as the change itself, so a longer rollout is sampled."""
@@ -54,33 +55,12 @@ def find_consequences(
     if change is None:
         return []
 
-    paths = VlanPaths(change)
-    routes = RouteJudge(paths)
-    found = [
-        *_list_losses(paths, routes),
-        *list_lost_paths(paths),
-        *list_lost_gateways(paths),
-        *list_moved_roots(change),
-        *list_doubtful_guards(change),
-        *list_deviating_members(change),
-        *list_narrowed_gateways(paths),
-        *list_unannounced_gateways(paths),
-        *list_protocol_risks(change),
-    ]
-
-    found = routes.add_risks(found)
-
+    found = _list_findings(change)
     locked = {item.device for item in found if item.effect is Effect.LOGIN_LOST and item.level is Level.OUTAGE}
     found += (item for item in list_narrowed_logins(before, change.edited) if item.device not in locked)
 
-    found += _list_unknown_ends(paths, found)
     explained = {(cause.device, cause.interface) for item in found for cause in item.causes}
     found += (item for item in _list_new_disagreements(change) if not _is_explained(item, explained))
-
-    # A secondary subnet repeats the doubt about its VLAN.
-    repeated = {item._replace(remedy="") for item in found if item.remedy and item.needs_consent}
-    found = [item for item in found if item not in repeated]
-    found += list(list_fact_gaps(change, found))
     found += _list_short_outages(change, waves, known={item.name for item in found if item.needs_consent})
     return _complete(change, found)
 
@@ -106,21 +86,48 @@ def build_change(
     declared: Mapping[str, Switch] | None = None,
 ) -> NetworkChange | None:
     """Return the two states of the network; None if no edit can make anything worse."""
-    edited = {name: switch for name, switch in after.items() if name in before and switch != before[name]}
+    edited = {name: switch for name, switch in after.items() if name in before and has_edits(before[name], switch)}
     if not any(may_worsen(before[name], switch) for name, switch in edited.items()):
         return None
     switches = dict(sorted({**after, **before}.items()))
     return NetworkChange(Network(switches, select_in_band(cabling, switches)), edited, declared)
 
 
+def _list_findings(change: NetworkChange) -> list[Consequence]:
+    """Return what the model finds, and the removals that it cannot clear."""
+    paths = VlanPaths(change)
+    routes = RouteJudge(paths)
+    found = [
+        *_list_losses(paths, routes),
+        *list_lost_paths(paths),
+        *list_lost_gateways(paths),
+        *list_moved_roots(change),
+        *list_doubtful_guards(change),
+        *list_deviating_members(change),
+        *list_narrowed_gateways(paths),
+        *list_protocol_risks(change),
+    ]
+    found = routes.add_risks(found)
+    found += _list_unknown_ends(paths, found)
+
+    # A secondary subnet repeats the doubt about its VLAN.
+    repeated = {item._replace(remedy="") for item in found if item.remedy and item.needs_consent}
+    found = [item for item in found if item not in repeated]
+    found += list(list_fact_gaps(change, found))
+
+    judges = {device: RemovalJudge(change, device) for device in change.edited}
+    takers = {device for device, judge in judges.items() if judge.takes_away}
+    found = list(FindingJudge(change, found, takers).list_findings())
+    return [*found, *(item for judge in judges.values() for item in judge.list_consequences(found))]
+
+
 def _list_losses(paths: VlanPaths, routes: RouteJudge) -> list[Consequence]:
-    """Return the consequences that can need a consent, apart from those at unknown ends."""
+    """Return the consequences that can be outages."""
     found = [
         *HostJudge(paths).list_consequences(),
         *list_dhcp_losses(paths),
         *list_management_losses(paths),
         *list_lost_routed_links(paths.change),
-        *list_retagged_exits(paths),
     ]
     known = correct_management_losses(paths.change, found)
     known += routes.list_losses(known)
@@ -130,14 +137,12 @@ def _list_losses(paths: VlanPaths, routes: RouteJudge) -> list[Consequence]:
 def _list_unknown_ends(paths: VlanPaths, found: Sequence[Consequence]) -> list[Consequence]:
     """A port that is the cause of something that is held needs no second line."""
     explained = {(cause.device, cause.interface) for item in found if item.needs_consent for cause in item.causes}
-    unknown = (*list_unknown_ends(paths), *list_lost_next_hops(paths.change))
+    unknown = (*list_unknown_ends(paths.change), *list_lost_next_hops(paths.change))
     return [item for item in unknown if not _is_explained(item, explained)]
 
 
 def _list_outages(change: NetworkChange) -> list[Consequence]:
-    paths = VlanPaths(change)
-    found = _list_losses(paths, RouteJudge(paths))
-    return [item for item in (*found, *_list_unknown_ends(paths, found)) if item.needs_consent]
+    return [item for item in _list_findings(change) if item.needs_consent]
 
 
 def _list_short_outages(

@@ -35,7 +35,7 @@ def list_dhcp_losses(paths: VlanPaths) -> Iterator[Consequence]:
                 yield found._replace(causes=served.explain(device, found.vlans))
             else:
                 doubt = f"no DHCP server of VLAN {vlan} is known"
-                yield found._replace(level=Level.RISK, causes=guessed.explain(device, found.vlans), doubt=doubt)
+                yield found._replace(level=Level.UNKNOWN, causes=guessed.explain(device, found.vlans), doubt=doubt)
 
     for device in change.edited:
         yield from _check_option_82(paths, device, served.after.get(device))

@@ -42,11 +42,13 @@ class HiddenFacts(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknow
     Attributes:
         ports: by name, the data of the ports whose type has no layer 2 settings in Cisco's model, as on IOL.
         unread_ports: those with a `switchport mode` that no key stands for.
+        unread_lines: all lines that the data lacks, after their parent lines. They have an annotation of their own.
     """
 
     passive_defaults: tuple[PassiveDefault, ...] = ()
     ports: dict[str, dict[str, Any]] = msgspec.field(default_factory=dict)
     unread_ports: tuple[str, ...] = ()
+    unread_lines: tuple[tuple[str, ...], ...] = ()
 
     def find_default(self, process: str, vrf: str) -> PassiveDefault | None:
         return next((item for item in self.passive_defaults if (item.process, item.vrf) == (process, vrf)), None)

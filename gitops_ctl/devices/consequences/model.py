@@ -53,6 +53,7 @@ class Effect(StrEnum):
     VLANS_REPLACED = "VlansReplaced"
     DEVICES_DISAGREE = "DevicesDisagree"
     FAR_END_UNKNOWN = "FarEndUnknown"
+    REMOVAL_UNPROVEN = "RemovalUnproven"
     NOT_MODELLED = "NotModelled"
 
 
@@ -63,6 +64,13 @@ _NEED_NAMES: Final = {
     Effect.SUBNETS_LOST: "subnets",
 }
 """The needs of a VLAN that have a consent of their own."""
+_SWITCH_NAMES: Final = {
+    Effect.MANAGEMENT_LOST: "management",
+    Effect.LOGIN_LOST: "login",
+    Effect.SSH_LOST: "login",
+    Effect.BGP_LOST: "bgp",
+}
+"""Those of a switch itself."""
 _AAA_NAMES: Final = {"RADIUS": "radius", "TACACS+": "tacacs"}
 """What a consent calls the servers of each protocol."""
 
@@ -141,6 +149,7 @@ class Consequence(NamedTuple):
         remedy: what would settle the doubt. Only an unknown that holds a write has one.
         aaa_protocol: that of the `ServerGroup` which the switch loses.
         subnet: that of hosts whose ports are not known. `device` then has their gateway.
+        setting: what a consent calls the subject of an unproven removal.
     """
 
     level: Level
@@ -155,6 +164,7 @@ class Consequence(NamedTuple):
     aaa_protocol: str = ""
     remedy: str = ""
     subnet: str = ""
+    setting: str = ""
 
     @property
     def needs_consent(self) -> bool:
@@ -172,19 +182,17 @@ class Consequence(NamedTuple):
         return f"{self.device}:{self._name_loss()}"
 
     def _name_loss(self) -> str:
+        if self.subnet and not self.vlans:
+            return f"{_NEED_NAMES.get(self.effect, 'subnet')}-{self.subnet}"
         match self.effect:
-            case Effect.MANAGEMENT_LOST:
-                return "management"
-            case Effect.LOGIN_LOST | Effect.SSH_LOST:
-                return "login"
             case Effect.AAA_LOST:
                 return _AAA_NAMES[self.aaa_protocol]
-            case Effect.BGP_LOST:
-                return "bgp"
-            case _ if self.subnet and not self.vlans:
-                return f"{_NEED_NAMES.get(self.effect, 'subnet')}-{self.subnet}"
+            case Effect.REMOVAL_UNPROVEN:
+                return f"setting-{self.setting}"
             case Effect.FAR_END_UNKNOWN:
                 return f"port-{shorten_interface(self.ports[0])}"
+            case _ if self.effect in _SWITCH_NAMES or self.vlan is None:
+                return _SWITCH_NAMES.get(self.effect, str(self.effect))
             case _:
                 return f"{_NEED_NAMES.get(self.effect, 'vlan')}-{self.vlan}"
 

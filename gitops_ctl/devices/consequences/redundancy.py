@@ -98,22 +98,6 @@ def list_narrowed_gateways(paths: VlanPaths) -> Iterator[Consequence]:
         yield from _doubt_gateway(paths, gateway, causes, doubt)
 
 
-def list_unannounced_gateways(paths: VlanPaths) -> Iterator[Consequence]:
-    """Yield the desks whose DHCP pool stops naming their gateway, and names no other managed one."""
-    change = paths.change
-    for server, switch in change.edited.items():
-        dropped = set(change.before.switches[server].dhcp.routers).difference(switch.dhcp.routers)
-        managed = [ip for ip in switch.dhcp.routers if change.after.find_owners(ip)] if dropped else []
-        for gateway in paths.gateways:
-            if not dropped.intersection(gateway.addresses):
-                continue
-            in_subnet = gateway.interface.has_subnet_of
-            if any(map(in_subnet, switch.dhcp.pools)) and not any(map(in_subnet, managed)):
-                detail = f"no longer hands out {gateway.addresses[0]} as the default router"
-                causes = (Cause(Fault.OTHER, server, pointer="/dhcp_pools", detail=detail),)
-                yield from _doubt_gateway(paths, gateway, causes, "they keep it until their next lease")
-
-
 def _doubt_gateway(paths: VlanPaths, gateway: Gateway, causes: tuple[Cause, ...], doubt: str) -> Iterator[Consequence]:
     """Yield a risk for the desks that still reach a gateway."""
     change = paths.change

@@ -12,6 +12,7 @@ from typing import Final, Literal, TypeAlias
 from msgspec import field, structs
 
 from gitops_ctl.devices.consequences.filters.model import AccessList, ListUse
+from gitops_ctl.devices.consequences.removals.edits import list_edits
 from gitops_ctl.devices.consequences.routing.summary import Forwarding
 from gitops_ctl.devices.consequences.summary_part import SummaryPart
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, DEFAULT_VLAN, VlanSet, unite
@@ -257,6 +258,7 @@ class Switch(SummaryPart, frozen=True):
         lacks_port_servers: it enforces 802.1X, and has no server to ask.
         unread_ports: those whose mode no key stands for.
         lacks_facts: it was imported, and Git does not say what the import has left out.
+        data: from `pack_data`, for the settings that the model does not follow.
     """
 
     groups: tuple[PortGroup, ...] = ()
@@ -274,6 +276,7 @@ class Switch(SummaryPart, frozen=True):
     lacks_port_servers: bool = False
     unread_ports: tuple[str, ...] = ()
     lacks_facts: bool = False
+    data: bytes = b""
 
     @property
     def host_vlans(self) -> VlanSet:
@@ -325,13 +328,20 @@ class Switch(SummaryPart, frozen=True):
         return next((item for item in self.interfaces if item.name == name), None)
 
 
+def has_edits(before: Switch, after: Switch) -> bool:
+    """Return False if two versions of a switch differ only in harmless settings, and in objects that nothing uses."""
+    if structs.replace(after, data=before.data) != before:
+        return True
+    return any(not edit.is_modelled for edit in list_edits(before.data, after.data))
+
+
 def may_worsen(before: Switch, after: Switch) -> bool:
     """Return False if a change cannot make anything worse, whatever the cabling: it only adds or renames VLANs."""
     if before.vlans.listed & ~after.vlans.listed:
         return True
     old = before.vlans
     vlans = structs.replace(after.vlans, listed=old.listed, names=old.names, may_have_others=old.may_have_others)
-    return structs.replace(after, vlans=vlans) != before
+    return has_edits(before, structs.replace(after, vlans=vlans))
 
 
 @lru_cache(maxsize=16_384)

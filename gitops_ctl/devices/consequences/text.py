@@ -58,6 +58,7 @@ _EFFECTS: Final = {
     Effect.VLANS_REPLACED: "take{s} {their} VLANs from a VTP domain, or replace{s} those of the domain",
     Effect.DEVICES_DISAGREE: f"{{detail}} ({ErrorCode.DEVICES_DISAGREE.label})",
     Effect.FAR_END_UNKNOWN: "what is on {ports} may be cut off{in_vlans}",
+    Effect.REMOVAL_UNPROVEN: "may cut off what depends on {detail}",
     Effect.NOT_MODELLED: "{detail}",
 }
 
@@ -205,9 +206,11 @@ def _describe_causes(groups: Sequence[_Group], find_place: FindPlace) -> Iterato
         first, *others = causes.values()
         place = find_place(first)
         line = f"because {describe_cause(first, vlans[_identify(first)])}" + (f" ({place})" if place else "")
-        if others:
-            ends = [_name_end(cause.device, cause.interface) for cause in others]
+        _, *ends = dict.fromkeys(_name_end(cause.device, cause.interface) for cause in (first, *others))
+        if ends:
             line += f"; likewise {format_list(ends, limit=_NAMED_CAUSES)}"
+        elif others:
+            line += f"; likewise {pluralize(len(others), 'other setting')} there"
         yield line
     if len(by_fault) > limit:
         yield f"and for {pluralize(len(by_fault) - limit, 'other reason')}"

@@ -2,31 +2,20 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import cache, partial
 from typing import Final
 
 from gitops_ctl.devices.consequences.change import NetworkChange
-from gitops_ctl.devices.consequences.flood import Reach
-from gitops_ctl.devices.consequences.gateways import collect_vlans
-from gitops_ctl.devices.consequences.host_ports import group_hosts, list_host_ports
 from gitops_ctl.devices.consequences.link_builder import list_own_faults
 from gitops_ctl.devices.consequences.link_rules import ROOT_GUARD
 from gitops_ctl.devices.consequences.links import End
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.network import Network
-from gitops_ctl.devices.consequences.paths import VlanPaths
-from gitops_ctl.devices.consequences.possible_paths import collect_exits, merge_sources
 from gitops_ctl.devices.consequences.switch import Port, PortGroup, Switch
-from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, has_vlan, unite
+from gitops_ctl.devices.consequences.vlans import VlanSet, has_vlan, unite
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _NO_END: Final = End("", "")
-_SETTLE_TRUNK: Final = (
-    "give the cable of that port, by CDP, LLDP or a declaration; "
-    "for a host's trunk, consent, or give it `portfast trunk` before this change"
-)
 _SETTLE_NEXT_HOP: Final = "declare the cable to that router"
-_SETTLE_TAG: Final = "change that device too, and consent"
 _MUST_AGREE: Final = {
     "mode": "changes its mode",
     "native_vlan": "changes its native VLAN",
@@ -36,10 +25,8 @@ _MUST_AGREE: Final = {
 }
 
 
-def list_unknown_ends(paths: VlanPaths) -> Iterator[Consequence]:
+def list_unknown_ends(change: NetworkChange) -> Iterator[Consequence]:
     """Yield each edit that could cut off what is on a trunk, a routed port or a link, where that is not known."""
-    change = paths.change
-    select_needy = cache(partial(_select_needy, paths))
     for device in change.edited:
         old_switch = change.before.switches[device]
         new_switch = change.after.switches[device]
@@ -54,42 +41,7 @@ def list_unknown_ends(paths: VlanPaths) -> Iterator[Consequence]:
                 vlans, cause = found
                 level = Level.UNKNOWN if doubt else Level.RISK
                 effect = Effect.FAR_END_UNKNOWN if doubt else Effect.POSSIBLE_USERS_CUT
-                taken = _select_taken(change, device, name, old, group) & vlans if doubt else 0
-                remedy = _SETTLE_TRUNK if taken and taken & select_needy() else ""
-                yield Consequence(level, effect, device, vlans, (name,), (cause,), doubt=doubt, remedy=remedy)
-
-
-def _select_taken(change: NetworkChange, device: str, name: str, old: Port, group: PortGroup | None) -> VlanSet:
-    """Return the VLANs that an edit takes off a trunk without a known cable."""
-    if old.mode != "trunk" or name in change.before.ends.get(device, {}):
-        return 0
-    new = group.settings if group else None
-    if new is not None and not new.is_shut and new.mode not in ("access", "routed"):
-        return old.allowed & ~new.allowed
-
-    # A port channel is one link while a member is left.
-    ports = change.after.switches[device].list_ports()
-    has_member = any(port.channel == old.channel and port.mode == "trunk" and not port.is_shut for _, port in ports)
-    return 0 if old.channel and has_member else old.allowed
-
-
-def _select_needy(paths: VlanPaths) -> VlanSet:
-    """Return the VLANs that are in use after a change, apart from those in which each user has a known path."""
-    change = paths.change
-    after = change.after
-    served = Reach(after.get_graph(), merge_sources(collect_vlans(paths.gateways_after), *collect_exits(after)))
-    gateways = collect_vlans(paths.gateways_after)
-    used = 0
-    needy = 0
-    for device, switch in after.switches.items():
-        own = unite(port.vlans for port in list_host_ports(change, device, ALL_VLANS))
-        addressed = build_vlan_set(item.vlan for item in switch.interfaces if item.is_svi and not item.is_shut)
-        own |= addressed & ~gateways.get(device, 0)
-        used |= own
-        needy |= own & ~served.get(device)
-
-    # A gateway without a known user has them behind some trunk. So has the VLAN of a firewall.
-    return needy | (unite(gateways.values()) & ~used)
+                yield Consequence(level, effect, device, vlans, (name,), (cause,), doubt=doubt)
 
 
 def list_lost_next_hops(change: NetworkChange) -> Iterator[Consequence]:
@@ -185,25 +137,3 @@ def _judge_edit(
     if new.guards_root and not old.guards_root:
         causes.append(ROOT_GUARD.blame(end, _NO_END))
     return (carried, causes[0]) if causes else None
-
-
-def list_retagged_exits(paths: VlanPaths) -> Iterator[Consequence]:
-    """Yield the desks whose VLAN gains or loses its tag on the link to their way out, which may expect the old form."""
-    change = paths.change
-    for old_link, new_link in change.changed_links:
-        for (old, old_far), (new, far) in zip(old_link.directions, new_link.directions, strict=True):
-            untagged = (old.get_untagged_vlan(old_far), new.get_untagged_vlan(far))
-            if far.switch is not None or untagged[0] == untagged[1]:
-                continue
-            causes = (new.blame(Fault.OTHER, far, f"sends VLAN {untagged[1]} without a tag"),)
-            found = Consequence(Level.UNKNOWN, Effect.WAY_OUT_LOST, "", causes=causes, detail=far.node)
-            found = found._replace(doubt=f"{far.device} is not managed", remedy=_SETTLE_TAG)
-
-            vlans = build_vlan_set(untagged) & paths.anchors.exits.get(far.node, 0)
-            if not vlans:
-                continue
-            for device in change.before.switches:
-                kept = vlans & paths.flow.after.get(device) & ~paths.select_harmed(device)
-                for vlan, ports in group_hosts(change, device, kept, paths.select_served(device)).items():
-                    if paths.flow.before.find_source(device, vlan) == far.node:
-                        yield found._replace(device=device, vlans=1 << vlan, ports=ports)

@@ -18,7 +18,6 @@ from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
-from gitops_ctl.devices.consequences.unjudged import build_unjudged
 from gitops_ctl.workflows.changes.cluster_view import ClusterView, get_accepted_commit
 from gitops_ctl.workflows.changes.forecast import list_replaced
 from gitops_ctl.workflows.changes.network import DraftJudgement, NetworkAnswer, NetworkJudge, is_in_history
@@ -96,7 +95,6 @@ class NetworkPreviewer:
         for draft in judged:
             own = [[key.name for key in wave if key.namespace == draft.namespace] for wave in waves]
             answers.append(draft.build_answer(own))
-        answers += self._list_unjudged([item for answer in answers for item in answer.consequences])
         if not any(
             answer.consequences or answer.waits or answer.list_edits or answer.kept_commits for answer in answers
         ):
@@ -121,19 +119,6 @@ class NetworkPreviewer:
             if old := self.files.find_version(self.history, new, tree=self.changed.tree):
                 edits[key.namespace].append(ConfigWrite(old, new))
         return edits
-
-    def _list_unjudged(self, found: Sequence[Consequence]) -> Iterator[NetworkAnswer]:
-        """Yield an unknown for each switch on which the commit removes or replaces what the model leaves out."""
-        before = {spec.id: spec for spec in self.changed.before}
-        versions = {(namespace, edit.new.name): edit.new for namespace, own in self._edits.items() for edit in own}
-        for spec in self.changed.after:
-            if spec.id not in before:
-                continue
-            namespace = spec.namespace or self.namespace
-            version = versions.get((namespace, spec.name))
-            edits = spec.profile.dialect.list_unjudged(before[spec.id].configuration, spec.configuration)
-            if version and (unknown := build_unjudged(spec.device, edits, found)):
-                yield NetworkAnswer(namespace, [unknown], [version])
 
     def _list_unmodelled(self, diffs: Sequence[DeviceDiff]) -> Iterator[tuple[str, Consequence]]:
         """Yield an unknown for each change that can disturb traffic, and that the model cannot follow."""

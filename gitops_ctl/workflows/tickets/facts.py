@@ -5,8 +5,13 @@ from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 
+from msgspec.structs import replace
+
+from gitops_ctl.api.names import ANNOTATION_TEXT_ONLY
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.config.declared_facts import read_declared_facts
 from gitops_ctl.devices.consequences.facts import NO_FACTS, HiddenFacts
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import parse_paths
 from gitops_ctl.devices.model.names import DEVICE_KIND
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.nac.model import NacError
@@ -21,7 +26,11 @@ class CheckoutFacts:
 
     def read(self, device: str) -> HiddenFacts | None:
         """Return those of one device; None if they are missing."""
-        return read_declared_facts(self._devices[device]) if device in self._devices else NO_FACTS
+        if device not in self._devices:
+            return NO_FACTS
+        facts = read_declared_facts(self._devices[device])
+        lines = get_str(self._devices[device].tree, "metadata", "annotations", ANNOTATION_TEXT_ONLY)
+        return None if facts is None else replace(facts, unread_lines=tuple(parse_paths(lines)))
 
     @cached_property
     def _devices(self) -> Mapping[str, Document]:

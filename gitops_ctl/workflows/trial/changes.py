@@ -2,7 +2,7 @@
 
 import difflib
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Final
@@ -30,10 +30,13 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.ports import drop_hidden_ports
 from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE, TABLES, Profile
+from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal, read_ticket
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import is_harmless_line, list_unread_removals
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import UnsendableEdit, find_unsendable
+from gitops_ctl.devices.drivers.iosxe.config.tickets.walk import walk_commands
 from gitops_ctl.devices.yang.data.changed_keys import select_changed
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
@@ -59,6 +62,7 @@ class SwitchChange:
         source: what `origins` has the lines of: the ticket, or the second text.
         unjudged: the lines that differ between two texts and are not in the data, each with its file and line.
         is_partly_seen: the backup is cut off, and the ticket may stop traffic through a setting that it lacks.
+        unread_removals: the lines that go, are not in the data, and are not known to be harmless.
     """
 
     name: str
@@ -71,6 +75,7 @@ class SwitchChange:
     notes: Sequence[str] = ()
     unjudged: Sequence[str] = ()
     is_partly_seen: bool = False
+    unread_removals: Sequence[TextOnlyLine] = ()
 
     @cached_property
     def _changed_sections(self) -> bytes:
@@ -190,6 +195,7 @@ def _select_switches(folder: SwitchFolder, targets: Sequence[str]) -> Mapping[st
 def _apply_to_switch(
     switch: BackupSwitch, lines: Sequence[TypedLine], secrets: SecretNames, source: str
 ) -> SwitchChange:
+    lines, removed = _split_unread_removals(switch, lines)
     result = apply_ticket(switch.configuration, lines, secrets, switch.profile)
     facts = switch.summary.facts
     unsendable = find_unsendable(switch.configuration, result, lambda: facts) or UnsendableEdit(facts)
@@ -223,8 +229,23 @@ def _apply_to_switch(
         origins,
         is_ticket=True,
         notes=notes,
+        unjudged=list(_format_lines(switch, removed, "-")),
+        unread_removals=[line for line in removed if not is_harmless_line(line.path)],
         is_partly_seen=switch.is_cut_off and not is_always_harmless(result.steps),
     )
+
+
+def _split_unread_removals(
+    switch: BackupSwitch, lines: Sequence[TypedLine]
+) -> tuple[Sequence[TypedLine], list[TextOnlyLine]]:
+    """Return the lines that the data can take, and those of the backup which were not read and which the ticket removes."""
+    unread = {line.path: line for line in switch.summary.left_out}
+    if not unread:
+        return lines, []
+    steps = walk_commands(switch.configuration, lines, SecretNames(()), profile=switch.profile).steps
+    removals = list(list_unread_removals(steps, list(unread)))
+    refused = {step.line for step, _ in removals if step.problem}
+    return [line for line in lines if line not in refused], [unread[path] for _, path in removals]
 
 
 def _list_new_findings(before: JsonObject, after: JsonObject, profile: Profile) -> list[ObjectDiagnostic]:
@@ -294,21 +315,31 @@ def compare_switches(before: Mapping[str, BackupSwitch], after: Mapping[str, Bac
             continue
         notes = ["it is new, so only the switches that were there are judged"]
         unjudged = []
+        removed = []
         if old is not None:
             found = _list_new_findings(old.configuration, new.configuration, new.profile)
             notes = [*_describe_findings(found), *IOS_XE.describe_effects(old.configuration, new.configuration)]
-            unjudged = [*_list_other_lines(old, new, "-"), *_list_other_lines(new, old, "+")]
+            removed = _select_own_lines(old, new)
+            unjudged = [*_format_lines(old, removed, "-"), *_format_lines(new, _select_own_lines(new, old), "+")]
 
         source = str(new.backup.file)
         change = SwitchChange(
             name, old, new.configuration, new.summary.facts, source, new.origins, False, notes, unjudged
         )
         if not change.is_empty:
-            yield change
+            yield replace(change, unread_removals=[line for line in removed if _may_be_needed(line, change)])
 
 
-def _list_other_lines(own: BackupSwitch, other: BackupSwitch, sign: str) -> Iterator[str]:
-    """Yield the lines that only one text has, and that the data cannot express."""
+def _select_own_lines(own: BackupSwitch, other: BackupSwitch) -> list[TextOnlyLine]:
+    """Return the lines that only one text has, and that the data cannot express."""
     shared = {line.path for line in other.summary.left_out}
-    lines = [line for line in own.summary.left_out if line.path not in shared]
-    return (f"{sign} {' / '.join(line.path)} ({own.backup.file}:{line.number})" for line in lines)
+    return [line for line in own.summary.left_out if line.path not in shared]
+
+
+def _format_lines(switch: BackupSwitch, lines: Sequence[TextOnlyLine], sign: str) -> Iterator[str]:
+    return (f"{sign} {' / '.join(line.path)} ({switch.backup.file}:{line.number})" for line in lines)
+
+
+def _may_be_needed(line: TextOnlyLine, change: SwitchChange) -> bool:
+    """A line that goes with its whole parent, such as an unused list, is judged with that."""
+    return not is_harmless_line(line.path) and f"no {line.path[0]}" not in change.commands

@@ -17,8 +17,7 @@ from gitops_ctl.devices.consequences.disagreements import (
 from gitops_ctl.devices.consequences.filters.edits import ListEdit, find_list_edits
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level, sort_consequences
 from gitops_ctl.devices.consequences.network import Network
-from gitops_ctl.devices.consequences.unjudged import build_unjudged
-from gitops_ctl.devices.drivers.iosxe.config.profile import IOS_XE
+from gitops_ctl.devices.consequences.removals.judge import build_doubt
 from gitops_ctl.workflows.trial.changes import SwitchChange, compare_switches, find_obstacles, pair_switches
 from gitops_ctl.workflows.trial.reading import BackupSwitch, SwitchFolder
 from gitops_ctl.workflows.trial.skipped import is_lost_backup
@@ -130,11 +129,11 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
     judgement = judge_network(versions, versions.build_question(site.build_cabling()))
 
     obstacles = find_obstacles(changes)
-    found = list(judgement.consequences)
-    unjudged = [_find_unjudged(change, found) for change in changes]
+    unread = [_doubt_unread_removals(change) for change in changes if change.unread_removals]
+    found = [*judgement.consequences, *unread]
     lockouts = [_find_lockout(change, obstacles.get(change.name, ()), found) for change in changes]
     # Each subnet of a VLAN may give the same consequence.
-    consequences = sort_consequences(dict.fromkeys([*found, *filter(None, (*lockouts, *unjudged))]))
+    consequences = sort_consequences(dict.fromkeys([*found, *filter(None, lockouts)]))
     list_edits = find_list_edits(before, after)
     has_unseen_part = any(change.unjudged or change.is_partly_seen for change in changes)
     can_disturb = judgement.harmful or consequences or list_edits or has_unseen_part
@@ -143,7 +142,7 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
         changes,
         consequences,
         list_edits,
-        held=judgement.held,
+        held=[*judgement.held, *unread],
         obstacles=obstacles,
         is_harmful=bool(judgement.harmful),
         cut_off=[*_list_cut_off(site.switches.values()), *site.cut_off_new] if can_disturb else (),
@@ -152,6 +151,12 @@ def judge_changes(site: BackupSite, changes: Sequence[SwitchChange]) -> TrialVer
 
 def _list_cut_off(switches: Iterable[BackupSwitch]) -> list[Path]:
     return [switch.backup.file for switch in switches if switch.is_cut_off]
+
+
+def _doubt_unread_removals(change: SwitchChange) -> Consequence:
+    lines = (" / ".join(line.path) for line in change.unread_removals)
+    causes = tuple(Cause(Fault.OTHER, change.name, detail=f"removes `{line}`") for line in lines)
+    return build_doubt(change.name, causes, words="a line that was not read", name="unread")
 
 
 def _find_lockout(
@@ -166,12 +171,6 @@ def _find_lockout(
     section = next((key for key in _LOGIN_SECTIONS if before.get(key) != change.after.get(key)), "")
     causes = (Cause(Fault.OTHER, change.name, pointer=f"/{section}", detail="changes how people log in"),)
     return Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, change.name, causes=causes, detail=lockout.cause)
-
-
-def _find_unjudged(change: SwitchChange, found: Sequence[Consequence]) -> Consequence | None:
-    if change.before is None:
-        return None
-    return build_unjudged(change.name, IOS_XE.list_unjudged(change.before.configuration, change.after), found)
 
 
 def judge_folder(first: SwitchFolder, second: SwitchFolder) -> TrialVerdict:

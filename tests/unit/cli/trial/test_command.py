@@ -289,7 +289,7 @@ def test_a_change_of_a_port_whose_switchport_lines_are_not_read_is_unknown(folde
     port = "interface GigabitEthernet0/1\n switchport mode private-vlan trunk promiscuous\n"
     (folder / "other.cfg").write_text(f"version 17.15\nhostname other\nvtp mode transparent\nvlan 10\n{port}end\n")
 
-    assert list_levels(try_json("other", *lines, code=0)) == levels
+    assert list_levels(try_json("other", *lines, code=2 if levels else 0)) == levels
 
 
 @pytest.mark.parametrize("ticket", [FORGOT_ADD, ("dist-1", "interface Vlan10", "shutdown")])

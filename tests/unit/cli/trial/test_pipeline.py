@@ -166,7 +166,7 @@ def test_a_backup_that_is_cut_off_passes_a_new_vlan_and_a_time_server(folder, ru
 @pytest.mark.parametrize(
     ("name", "old", "new", "code"),
     [
-        pytest.param("dist", "allowed vlan 10,99", "allowed vlan 30", 1, id="outage-on-another"),
+        pytest.param("dist", "allowed vlan 10,99", "allowed vlan 30", 2, id="outage-on-another"),
         pytest.param("dist", "vlan 10\n", "vlan 30\nvlan 10\n", 0, id="new-vlan-on-another"),
         pytest.param("acc", "vlan 10\n", "vlan 30\nvlan 10\n", 1, id="both-texts-cut-off"),
         pytest.param("acc", "name management\n", "name management\nend\n", 1, id="second-text-lacks-the-ports"),

@@ -286,7 +286,6 @@ RISKS = {
         "DhcpLost",
         ["access-2"],
     ),
-    "root guard without a known root": (build_star, f"{UPLINK}spanning-tree guard root", "LinkMayBlock", ["access-2"]),
     "management gets a new address": (
         build_star,
         "access-2: int vlan99; ip address 192.0.2.50 255.255.255.0",
@@ -307,10 +306,20 @@ def test_a_weaker_network_is_a_risk(build, ticket, effect, devices):
     assert summarize(build().judge(ticket)) == {("risk", effect, device) for device in devices}
 
 
+def test_root_guard_without_a_known_root_is_held_only_on_a_switch_that_does_not_route():
+    (closet,) = build_star().judge(f"{UPLINK}spanning-tree guard root")
+    (core,) = build_star().judge("dist-1: int te1/0/2; spanning-tree guard root")
+
+    assert [(item.effect, item.needs_consent) for item in (closet, core)] == [
+        ("LinkMayBlock", True),
+        ("LinkMayBlock", False),
+    ]
+
+
 def test_under_mst_the_second_uplink_may_not_take_over():
     campus = build_redundant().edit("*: spanning-tree mode mst")
     pruned = campus.judge("acc-1: int te1/1/1; switchport trunk allowed vlan remove 10")
-    assert summarize(pruned) == {("risk", "MstPathLost", "acc-1")}
+    assert summarize(pruned) == {("unknown", "MstPathLost", "acc-1")}
     assert summarize(campus.judge("acc-1: int te1/1/1; shutdown")) == {("risk", "RedundantPathLost", "acc-1")}
 
 

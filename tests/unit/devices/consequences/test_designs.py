@@ -255,12 +255,12 @@ DOUBTS = {
     "VLAN loses its tag towards a router that is not managed": (
         build_redundant,
         "dist-1: int TenGigabitEthernet1/0/24; switchport trunk native vlan 50",
-        "unknown WayOutLost acc-1",
+        "unknown FarEndUnknown dist-1",
     ),
     "pool names a router that nobody has": (
         lambda: build_central_dhcp().edit("router: ip dhcp pool desks; default-router 198.51.100.1"),
         "router: ip dhcp pool desks; default-router 198.51.100.254",
-        "risk GatewayLost access-2",
+        "unknown RemovalUnproven router",
     ),
     "only the later vty lines are in the data, and are closed": (
         build_without_vty_lines,
@@ -312,7 +312,7 @@ DOUBTS = {
     "members are edited instead of their channel": (
         build_redundant,
         "dist-1: int range te1/0/21 - 22; switchport trunk allowed vlan 10",
-        "risk LinkMayBlock dist-1",
+        "unknown LinkMayBlock dist-1",
     ),
     "default gateway is mistyped": (
         build_redundant,
@@ -343,19 +343,19 @@ DOUBTS = {
     "switch becomes a VTP client": (
         build_redundant,
         "acc-1: no vlan 10; no vlan 20; no vlan 50; no vlan 99; vtp mode client",
-        "risk VlansReplaced acc-1",
+        "unknown VlansReplaced acc-1",
     ),
-    "switch joins a VTP domain": (build_redundant, "acc-2: vtp domain campus", "risk VlansReplaced acc-2"),
-    "one switch changes to MST": (build_redundant, "acc-1: spanning-tree mode mst", "risk TreeRebuilt acc-1"),
+    "switch joins a VTP domain": (build_redundant, "acc-2: vtp domain campus", "unknown VlansReplaced acc-2"),
+    "one switch changes to MST": (build_redundant, "acc-1: spanning-tree mode mst", "unknown TreeRebuilt acc-1"),
     "BPDU filter on an uplink": (
         build_redundant,
         "acc-1: int te1/1/1; spanning-tree bpdufilter enable",
-        "risk LoopPossible acc-1",
+        "unknown LoopPossible acc-1",
     ),
     "gateway gets a longer mask": (
         build_star,
         "dist-1: int vlan10; ip address 198.51.100.1 255.255.255.252",
-        "risk GatewayLost access-2",
+        "unknown GatewayLost access-2",
     ),
     "native VLANs differ, but both are tagged": (
         build_tagged_native,
@@ -378,8 +378,8 @@ SOUND = {
         lambda: build_central_dhcp().edit("router: ip dhcp pool spare; network 198.18.9.0 255.255.255.0"),
         "router: no ip dhcp pool spare",
     ),
-    "helper moves with the pool": (
-        build_central_dhcp,
+    "a known server takes over from the pool": (
+        lambda: build_central_dhcp().edit("dist-1: int vlan20; ip helper-address 192.0.2.68"),
         "router: no ip dhcp pool desks + dist-1: int vlan10; ip helper-address 192.0.2.68",
     ),
     "snooping admits option 82": (

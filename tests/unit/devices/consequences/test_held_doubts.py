@@ -1,4 +1,4 @@
-"""Which doubts hold a write: those about a need that was certain, and a used VLAN that leaves an uncabled trunk."""
+"""Which doubts hold a write: each that leaves the loss of something in use open."""
 
 from dataclasses import replace
 
@@ -25,7 +25,7 @@ def test_a_certain_path_that_becomes_doubtful_is_held():
     assert name_held_doubts(build_redundant().sample("dist-2", is_read=False), PRUNE_FIRST) == {"acc-1:vlan-10"}
 
 
-def test_a_path_that_was_doubtful_before_is_not_held():
+def test_a_path_that_was_doubtful_before_is_held_too():
     campus = build_redundant().uncable("acc-3", f"{GI}1/0/48").edit(f"acc-3: int gi1/0/47; {TRUNK}")
     campus = campus.cable("acc-2", f"{GI}1/0/48", "other", f"{GI}0/1").cable(
         "acc-3", f"{GI}1/0/48", "other", f"{GI}0/2"
@@ -33,8 +33,7 @@ def test_a_path_that_was_doubtful_before_is_not_held():
     campus = campus.edit(f"dist-1: int te1/0/9; {TRUNK}")
     ticket = f"acc-2: int gi1/0/48; {PRUNE} 10"
 
-    assert (Level.UNKNOWN, "acc-3") in {(item.level, item.device) for item in campus.judge(ticket)}
-    assert name_held_doubts(campus, ticket) == set()
+    assert name_held_doubts(campus, ticket) == {"acc-2:port-Gi1/0/48", "acc-3:vlan-10"}
 
 
 @pytest.mark.parametrize(
@@ -55,14 +54,16 @@ def test_a_used_vlan_that_leaves_a_trunk_without_a_cable_is_held(lines, is_held)
     assert bool(name_held_doubts(campus, f"dist-1: int te1/0/2; {lines}")) is is_held
 
 
-def test_a_trunk_without_a_cable_is_free_while_each_user_has_a_known_path():
+def test_a_trunk_without_a_cable_is_free_only_if_it_has_no_link():
     campus = build_star().edit(f"dist-1: int te1/0/9; {TRUNK}")
-    assert name_held_doubts(campus, f"dist-1: int te1/0/9; {PRUNE} 10") == set()
+    assert name_held_doubts(campus, f"dist-1: int te1/0/9; {PRUNE} 10") == {"dist-1:port-Te1/0/9"}
+    assert name_held_doubts(campus.sample("dist-1", down={f"{TE}1/0/9"}), f"dist-1: int te1/0/9; {PRUNE} 10") == set()
 
 
-def test_the_trunk_of_a_host_is_free():
+def test_the_trunk_of_a_host_may_lose_only_a_vlan_that_nobody_uses():
     campus = replace(build_star(), cables=()).edit(f"access-1: int gi1/0/8; {TRUNK}; spanning-tree portfast trunk")
-    assert name_held_doubts(campus, f"access-1: int gi1/0/8; {PRUNE} 10") == set()
+    assert name_held_doubts(campus, f"access-1: int gi1/0/8; {PRUNE} 10") == {"access-1:vlan-10"}
+    assert name_held_doubts(campus, f"access-1: int gi1/0/8; {PRUNE} 50") == set()
 
 
 def test_a_port_channel_without_cables_is_held_only_with_its_last_member():

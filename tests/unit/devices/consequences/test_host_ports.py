@@ -62,9 +62,12 @@ def test_a_neighbor_or_portfast_tells_that_a_trunk_is_a_hosts(lines, neighbor):
     assert name_outages(campus.judge(PRUNE)) == WIFI
 
 
-@pytest.mark.parametrize("lines", [trunk("29-31", EDGE), trunk("all", EDGE), trunk(30), LOGIN])
-def test_where_the_data_cannot_tell_a_learned_address_makes_a_risk_an_outage(lines):
-    assert summarize(build_wifi(lines).judge(PRUNE)) == {("risk", "PossibleUsersCut", "access-2")}
+@pytest.mark.parametrize(
+    ("lines", "level"),
+    [(trunk("29-31", EDGE), "risk"), (trunk("all", EDGE), "risk"), (trunk(30), "unknown"), (LOGIN, "risk")],
+)
+def test_where_the_data_cannot_tell_a_learned_address_makes_an_outage(lines, level):
+    assert summarize(build_wifi(lines).judge(PRUNE)) == {(level, "PossibleUsersCut", "access-2")}
     assert name_outages(learn(build_wifi(lines)).judge(PRUNE)) == WIFI
 
 
@@ -231,9 +234,9 @@ def test_the_macro_host_in_the_data_is_an_access_port_with_portfast():
     assert (settings.mode, settings.is_edge) == ("access", True)
 
 
-def test_a_deleted_vlan_is_a_risk_for_the_hosts_behind_a_switch_that_is_not_managed():
+def test_a_deleted_vlan_is_a_doubt_for_the_hosts_behind_a_switch_that_is_not_managed():
     campus = build_wifi(trunk(30)).cable("access-2", f"{GI}1/0/41", "desk-1", "1")
-    assert summarize(campus.judge("access-2: no vlan 30")) == {("risk", "PossibleUsersCut", "access-2")}
+    assert summarize(campus.judge("access-2: no vlan 30")) == {("unknown", "PossibleUsersCut", "access-2")}
 
 
 @pytest.mark.parametrize("cut", [PRUNE, "dist-1: no int vlan30"])

@@ -92,7 +92,7 @@ def test_an_edit_towards_a_neighbor_that_is_not_managed_is_an_unknown():
     assert "edge" in found.doubt
 
 
-def test_an_edit_of_an_access_point_s_trunk_is_a_risk():
+def test_an_edit_of_an_access_point_s_trunk_is_a_doubt():
     campus = build_star().edit(f"access-2: int gi1/0/8; {TRUNK}").cable("access-2", f"{GI}1/0/8", "ap-1", "eth0")
     found = campus.judge("access-2: int gi1/0/8; switchport trunk allowed vlan 99")
-    assert summarize(found) == {("risk", "PossibleUsersCut", "access-2")}
+    assert summarize(found) == {("unknown", "PossibleUsersCut", "access-2")}

@@ -111,8 +111,8 @@ def test_a_plan_says_what_an_edit_of_an_applied_list_does(declared):
     assert "10.9.9.9" in declared.run("plan").out.partition("access-1:")[0]
 
 
-def test_a_plan_names_what_was_not_judged(declared):
-    server = "access-1: radius server ise; address ipv4 192.0.2.{} auth-port 1812 acct-port 1813"
+def test_a_plan_doubts_a_removal_that_the_model_does_not_follow(declared):
+    server = "access-1: interface tunnel1; tunnel destination 192.0.2.{}"
     declared.write(as_data(build_star().edit(server.format(21))))
     assert read_plan(declared)["consequences"] == []
     declared.resolve()
@@ -120,7 +120,7 @@ def test_a_plan_names_what_was_not_judged(declared):
 
     declared.write(as_data(build_star().edit(server.format(22))))
     (found,) = read_plan(declared)["consequences"]
-    assert (found["level"], found["effect"], found["device"]) == ("unknown", "NotModelled", "access-1")
+    assert (found["level"], found["effect"], found["device"]) == ("unknown", "RemovalUnproven", "access-1")
     assert found["cause"]["place"].startswith("nac/data/access-1.yaml:")
 
 

@@ -53,10 +53,6 @@ FREE = {
     "a summary, and a new route to the firewall": ((SUMMARY,), "core: ip route 172.16.0.0 255.255.0.0 198.19.0.1"),
     "a static default beside the firewall's": ((LEARNED,), f"core: {DEFAULT}"),
     "a list admits OSPF": ((LEARNED,), f"core: {apply_list('deny tcp any any eq 23; permit ip any any', 'te1/0/20')}"),
-    "a route map where all was in doubt": (
-        (LEARNED,),
-        "core: route-map M permit 10; router ospf 1; default-information originate route-map M",
-    ),
     "the other gateway loses its uplink": ((PREFERRED,), f"dist-2: {NO_UPLINK}"),
     "the preferred gateway steps back first": (
         (PREFERRED,),
@@ -82,13 +78,13 @@ def test_a_need_that_keeps_its_evidence_is_free(setup, ticket):
     assert not select_held(build(*setup).judge(ticket))
 
 
-def test_one_of_two_sessions_with_unmanaged_routers_is_a_risk():
+def test_one_of_two_sessions_with_unmanaged_routers_is_a_doubt():
     second = f"core: {route_port('te1/0/19', '198.19.0.6')}; int te1/0/19; ip ospf 1 area 0"
     campus = build(LEARNED, second).cable("core", f"{TE}1/0/19", "router-2", "port1")
 
     found = campus.judge("core: int te1/0/20; ip ospf hello-interval 3")
 
-    assert summarize(found) == {("risk", "NeighborLost", "core")}
+    assert summarize(found) == {("unknown", "NeighborLost", "core")}
 
 
 def test_a_route_map_for_the_default_route_doubts_only_the_way_out():

@@ -110,12 +110,6 @@ RISKS = {
         "RouteOutLost",
         "acc-1",
     ),
-    "a list stops the unicast of OSPF": (
-        on_pair(apply_list("deny ospf any 198.18.0.0 0.0.0.255; permit ip any any", "te1/0/24")),
-        "NeighborLost",
-        "dist-1",
-    ),
-    "a list stops HSRP": (on_pair(apply_list("deny udp any any eq 1985; permit ip any any")), "HellosLost", "dist-1"),
 }
 SOUND = {
     "replies are admitted by `established`": f"core: {apply_list('permit tcp any any established', 'te1/0/20')}",
@@ -126,7 +120,6 @@ SOUND = {
     "an outbound list does not filter OSPF": on_pair(
         apply_list("deny ospf any any; permit ip any any", "te1/0/24", "out")
     ),
-    "a list that does not exist admits everything": on_pair("int vlan10; ip access-group NONE in"),
     "a floating route to Null0": "core: ip route 0.0.0.0 0.0.0.0 Null0 250",
     "a route that is never used": "core: ip route 198.51.100.0 255.255.255.128 Null0 255",
     "both ends change their timers": f"core: {UPLINKS}; ip ospf hello-interval 2 + {on_pair('int te1/0/24; ip ospf hello-interval 2')}",
@@ -175,6 +168,22 @@ def test_a_need_that_loses_all_paths_is_an_outage(ticket, needs):
     assert name_needs(found) == needs
     edited = {part.partition(":")[0] for part in ticket.split(" + ")}
     assert all(edited.intersection(cause.device for cause in item.causes) for item in found)
+
+
+@pytest.mark.parametrize(
+    ("ticket", "effect"),
+    [
+        (apply_list("deny ospf any 198.18.0.0 0.0.0.255; permit ip any any", "te1/0/24"), "NeighborLost"),
+        (apply_list("deny udp any any eq 1985; permit ip any any"), "HellosLost"),
+        ("int vlan10; ip access-group NONE in", "RemovalUnproven"),
+    ],
+    ids=["a list stops the unicast of OSPF", "a list stops HSRP", "the data lacks the list"],
+)
+def test_a_new_filter_whose_effect_is_open_is_held_as_a_doubt(ticket, effect):
+    found = build_with_firewall().judge(on_pair(ticket))
+
+    assert not name_outages(found)
+    assert ("unknown", effect, "dist-1") in summarize(item for item in found if item.needs_consent)
 
 
 @pytest.mark.parametrize(("ticket", "effect", "device"), RISKS.values(), ids=RISKS)

@@ -8,6 +8,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.filters.evaluate import admits_nothing
 from gitops_ctl.devices.consequences.filters.packets import join_ranges
+from gitops_ctl.devices.consequences.removals.data import pack_data
 from gitops_ctl.devices.consequences.routing.summary import parse_address
 from gitops_ctl.devices.consequences.switch import Dhcp, Switch, VlanDatabase
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, build_vlan_set, unite
@@ -51,6 +52,7 @@ def read_switch(configuration: JsonObject) -> Switch:
         access_lists=access_lists,
         list_uses=uses,
         lacks_port_servers=lacks_port_servers(configuration),
+        data=pack_data(configuration),
     )
 
 

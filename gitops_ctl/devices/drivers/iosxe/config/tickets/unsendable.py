@@ -16,10 +16,12 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
 from gitops_ctl.devices.drivers.iosxe.config.text.hidden import identify_process
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import TicketResult
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import list_idle_steps, list_unread_removals
 
 _DEFAULT: Final = "passive-interface default"
 _NORMAL_VLANS: Final = build_vlan_set(range(2, 1002))
 _BY_HAND: Final = "type it on the switch, and then run `gitops-ctl onboard` again"
+_UNREAD: Final = f"the switch has this line, but the data has no key for it, so nothing would be sent; {_BY_HAND}"
 _MAY_BE_DEFAULT: Final = (
     f"the data has no such passive interface, and NETCONF cannot send an exception to `{_DEFAULT}`; "
     "if the switch has that default, type it there, and otherwise take the line out"
@@ -50,10 +52,12 @@ def find_unsendable(
         id(step): found[1] for step, found in _list_idle_removals(result, r"passive-interface (?!default)(.+)")
     }
     passives = [step for step in result.steps if id(step) in exceptions or _DEFAULT in step.commands]
-    if not vlans and not passives:
+    if not passives and not list_idle_steps(result.steps):
         return None
 
     edit = UnsendableEdit(read_facts())
+    unread = list_unread_removals(result.steps, edit.facts.unread_lines if edit.facts else ())
+    edit.problems += ((step.line, _UNREAD) for step, _ in unread)
     after = read_switch(result.configuration)
     for step in passives:
         _apply_passive(edit, step, exceptions.get(id(step), ""), after)
