@@ -4,10 +4,11 @@ Numbers of issues and pull requests refer to https://github.com/CiscoDevNet/terr
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
+from gitops_ctl.lab.simulators.iosxe.etherchannel import set_node
 from gitops_ctl.lab.simulators.iosxe.rewrites import expand_vlans, rewrite_configuration, update_nodes
 from gitops_ctl.lab.simulators.netconf.tree import Keys, Tree, get_node
 
@@ -16,6 +17,8 @@ _SPANNING_TREE_ENTRY_S: Final = 69.21 / 4093
 _VRF: Final = ("vrf", "forwarding")
 _MULTIPOINT: Final = ("tunnel", "mode", "gre-config", "multipoint")
 _ACCESS_MODE: Final = ("switchport-config", "switchport", "mode", "access")
+_ACCESS_VLAN: Final = ("switchport-config", "switchport", "access", "vlan", "vlan")
+_VLANS: Final = ("native", "vlan", "vlan-list")
 _NEED_MULTIPOINT: Final = (("tunnel", "key"), ("mpls", "nhrp"))
 
 
@@ -49,10 +52,22 @@ class IosState:
         lost_addresses: interface addresses that IOS removed on a change of VRF. They leave the datastore when it is
             next synchronized with IOS.
         without_spanning_tree: the VLANs for which the protocol is off. No datastore ever shows them.
+        new_vlans: those that IOS has created for access ports. They enter the datastore with its next sync.
     """
 
     lost_addresses: tuple[_Address, ...] = ()
     without_spanning_tree: frozenset[int] = frozenset()
+    new_vlans: frozenset[str] = frozenset()
+
+    def create_vlans(self, old: Tree, new: Tree) -> IosState:
+        """Return the state with the missing VLANs into which a change puts access ports.
+
+        Public console logs show the answer of IOS: `% Access VLAN does not exist. Creating vlan 20`.
+        """
+        ports = _list_changed_interfaces(old, new)
+        pairs = ((get_node(before, *_ACCESS_VLAN), get_node(after, *_ACCESS_VLAN)) for _, _, before, after in ports)
+        named = {vlan for earlier, vlan in pairs if vlan not in (None, "1", earlier) and vlan.isdecimal()}
+        return replace(self, new_vlans=self.new_vlans | {vlan for vlan in named if not get_node(new, *_VLANS, (vlan,))})
 
     def enter(self, old: Tree, new: Tree) -> IosState:
         """Return the side effects that are in force after the configuration changes from `old` to `new`."""
@@ -73,15 +88,19 @@ class IosState:
         return IosState(
             tuple(address for address in lost if address.is_in(new)),
             (self.without_spanning_tree | turned_off) - turned_on,
+            self.new_vlans,
         )
 
     def show(self, tree: Tree) -> Tree:
         """Return the configuration that IOS really has while the datastore has `tree`.
 
-        Lost addresses are removed, and values are rewritten to the form in which IOS stores them.
+        Lost addresses are removed, new VLANs are added, and values are rewritten to the form in which IOS stores them.
         """
         for address in self.lost_addresses:
             tree = address.remove_from(tree) if address.is_in(tree) else tree
+        for vlan in sorted(self.new_vlans):
+            if _has_access_port(tree, vlan) and not get_node(tree, *_VLANS, (vlan,)):
+                tree = set_node(tree, (*_VLANS, (vlan,)), {"id": vlan})
         return rewrite_configuration(tree)
 
 
@@ -130,6 +149,10 @@ def estimate_seconds(old: Tree, new: Tree) -> float:
     before = _get_spanning_tree(old)
     after = _get_spanning_tree(new)
     return _SPANNING_TREE_ENTRY_S * len([key for key in {*before, *after} if before.get(key) != after.get(key)])
+
+
+def _has_access_port(tree: Tree, vlan: str) -> bool:
+    return any(get_node(port, *_ACCESS_VLAN) == vlan for _, _, _, port in _list_changed_interfaces({}, tree))
 
 
 def _is_added(before: Tree, after: Tree, path: tuple[str, ...]) -> bool:

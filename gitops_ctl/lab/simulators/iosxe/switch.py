@@ -42,6 +42,11 @@ SESSION_BOUND_COMMIT: Final = ("candidate:1.0", "confirmed-commit:1.0")
 CANDIDATE_WITHOUT_TIMER: Final = ("candidate:1.0", "writable-running:1.0")
 """As in the hellos that Cisco publishes for the Catalyst 9000 and 8000V."""
 WRITABLE_RUNNING: Final = ("writable-running:1.0",)
+SYNC_USER: Final = "yang_mgmt_infra"
+"""The switch's own account, which holds the datastore after a write.
+
+The log is in https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/201. No notification was captured.
+"""
 FULL_SYNC_S: Final = 2.0
 RELOAD_S: Final = 3.0
 _PART_NUMBERS: Final = {"C8000V": "C8000V", "ISR": "ISR4451-X/K9"}
@@ -105,6 +110,7 @@ class SwitchDatastores(Datastores):
         check_entries(self.running, tree, self.ignored)
         ignored = list_ignored(self.running, tree, self.ignored)
         self.work_s += estimate_seconds(self.running, tree)
+        self.ios = self.ios.create_vlans(self.running, tree)
         self.set_running(tree, sync_s=FULL_SYNC_S if starts_sync(self.running, tree) else 0.0)
         self.ignored = ignored
 
@@ -128,7 +134,7 @@ class SwitchDatastores(Datastores):
     def _copy_from_ios(self) -> None:
         self.running = self.ios.show(self.running)
         self._is_stale = False
-        self.ios = replace(self.ios, lost_addresses=())
+        self.ios = replace(self.ios, lost_addresses=(), new_vlans=frozenset())
 
     def run_sync(self) -> None:
         if self.locks or self._uncommitted is not None:
@@ -231,6 +237,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
         clock = clock or SystemClock()
         super().__init__(name, SwitchDatastores({}, clock), capabilities, clock)
         self.platform = platform
+        self.sync_user = SYNC_USER
         self._extra_nodes: dict[str, tuple[str, ...]] = {}
         self.far_ends: dict[str, tuple[CabledSwitch, str]] = {}
         self.management = management

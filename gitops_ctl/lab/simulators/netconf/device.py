@@ -68,6 +68,8 @@ class SimulatedDevice[D: Datastores](ABC):
         self.is_powered = True
         self.refuses_running_lock = False
         self.offers_notifications = True
+        self.sync_user = ""
+        """Whom notifications name for what a sync changes. If empty, that counts as a part of the change before it."""
         self.offers_interleave = True
         self.cuts_open_sessions = False
         """Whether a change that closes the management path also ends the sessions that are open."""
@@ -134,10 +136,17 @@ class SimulatedDevice[D: Datastores](ABC):
         self._subscribers[session_id] = notify
 
     def _settle(self, before: Tree, user: str) -> None:
+        written = self._datastores.running
         self._datastores.run_sync()
-        if self._subscribers and self._datastores.running != before:
-            for notify in self._subscribers.values():
-                notify(user)
+        synced = self._datastores.running
+
+        changes = (
+            [(before, written, user), (written, synced, self.sync_user)] if self.sync_user else [(before, synced, user)]
+        )
+        for old, new, name in changes:
+            if self._subscribers and new != old:
+                for notify in self._subscribers.values():
+                    notify(name)
         if self.network is not None:
             self.network.configure(self._select_cabled(self._datastores.running))
 
