@@ -29,6 +29,7 @@ from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClien
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
 from gitops_ctl.devices.access.netconf.device_sessions import MAX_CHECK_SESSIONS, DeviceSessions
 from gitops_ctl.devices.access.shell import SshShell
+from gitops_ctl.devices.config.worker.baseline import BaselineFiles
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
@@ -230,6 +231,7 @@ class NetworkPlane:
             events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
             steps=StepFiles(volume / "steps"),
             undo_files=UndoFiles(volume / "undo"),
+            baselines=BaselineFiles(volume / "baselines"),
             given_specs=GivenSpecFiles(volume / "given"),
             takeovers=Takeovers(volume / "ownership"),
             known_secrets=KnownSecretFiles(volume / "known-secrets"),

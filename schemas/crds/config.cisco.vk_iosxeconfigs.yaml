@@ -536,22 +536,14 @@ spec:
                       type: string
                     maxItems: 20
                     type: array
-                  savedEntry:
-                    maxLength: 256
-                    type: string
-                    description: The newest change by hand in the history that is known to be saved.
-                  declaredRemovals:
-                    description: Digests of the settings that were removed by hand while Git declared them, or by the worker.
+                  maybeSaved:
+                    description: The first 20 that were made in the moment of the worker's last save, which may have kept
+                      them.
                     items:
                       maxLength: 256
                       type: string
-                    maxItems: 500
+                    maxItems: 20
                     type: array
-                  ownDigest:
-                    maxLength: 256
-                    type: string
-                    description: 'Without a history: keyed digest of a running configuration whose unsaved changes are all
-                      the worker''s own.'
                 type: object
                 x-kubernetes-map-type: atomic
               retained:

@@ -21,7 +21,13 @@ from ncclient import manager
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
-from gitops_ctl.devices.config.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
+from gitops_ctl.devices.config.worker.transaction.events import TransactionEvents
+from gitops_ctl.devices.config.worker.transaction.model import (
+    Attempt,
+    PreparedChange,
+    RunningConfig,
+    TransactionResult,
+)
 from gitops_ctl.devices.config.worker.transaction.run import run_transaction
 from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
 from gitops_ctl.devices.drivers.base import ConfigDriver
@@ -134,15 +140,16 @@ async def apply_with_transaction(
         plan = compute_plan(desired, driver.parse(observation.payload, desired.mask, profile), ownership)
         return PlanSteps(driver, plan, profile).prepare()
 
-    async def record(_attempt: Attempt) -> None:
-        """The API server is not part of this comparison."""
+    class Unrecorded(TransactionEvents):
+        async def store_step(self, attempt: Attempt) -> None:
+            """The API server is not part of this comparison."""
 
     context = TransactionContext(
         driver=driver,
         client=NetconfClient(limits=LIMITS),
         endpoint=endpoint,
         filter=driver.build_filter(desired, ownership, profile),
-        record=record,
+        events=Unrecorded(),
         clock=SystemClock(),
         digest_key=b"bench",
     )

@@ -41,7 +41,6 @@ MAX_FOREIGN_ENTRIES: Final = 500
 MAX_REPORTED_LISTS: Final = 2000
 MAX_PLAN_NOTES: Final = 20
 MAX_UNSAVED_CHANGES: Final = 20
-MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
 MAX_COMMIT_RECORDS: Final = 20
 MAX_CLI_BLOCKS: Final = 128
@@ -411,12 +410,8 @@ class ChangesByHand(Model):
 
     unsaved: Annotated[tuple[ShortText, ...], Field(max_length=MAX_UNSAVED_CHANGES)] = ()
     """The first 20 that Git does not declare. While there are any, the worker does not save."""
-    saved_entry: ShortText | None = None
-    """The newest change by hand in the history that is known to be saved."""
-    declared_removals: Annotated[tuple[ShortText, ...], Field(max_length=MAX_DECLARED_REMOVALS)] = ()
-    """Digests of the settings that were removed by hand while Git declared them, or by the worker."""
-    own_digest: ShortText | None = None
-    """Without a history: keyed digest of a running configuration whose unsaved changes are all the worker's own."""
+    maybe_saved: Annotated[tuple[ShortText, ...], Field(max_length=MAX_UNSAVED_CHANGES)] = ()
+    """The first 20 that were made in the moment of the worker's last save, which may have kept them."""
 
 
 class ApplyRecord(Model):

@@ -56,7 +56,10 @@ class AppStepOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class StepRecord:
-    """The latest request that changes an application, with its outcome and time. It is stored before it is sent."""
+    """The latest request that changes an application, with its outcome and time. It is stored before it is sent.
+
+    `message` says why it was rejected. For an edit that is to be saved, it is the digest of the saved configuration.
+    """
 
     step: AppStep
     outcome: AppStepOutcome

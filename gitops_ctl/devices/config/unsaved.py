@@ -1,7 +1,11 @@
 """The changes by hand that keep a device from being saved, and their words for its status and for previews."""
 
+from typing import Final
+
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.core.conditions import format_list
+
+UNKNOWN_CHANGE: Final = "a change that only the device's own flag shows"
 
 
 def is_save_due(status: IOSXEConfigStatus, *, write_startup: bool) -> bool:
@@ -14,7 +18,16 @@ def describe_unsaved(status: IOSXEConfigStatus) -> str:
     """Say which changes by hand forbid a save, and what ends that; "" if there are none."""
     if status.by_hand is None or not status.by_hand.unsaved:
         return ""
+    if status.by_hand.unsaved == (UNKNOWN_CHANGE,):
+        return "the device reports unsaved changes that gitops-ctl cannot name; check it, and run `write memory` on it"
     return (
         f"the device has unsaved changes by hand, which a save would keep: {format_list(status.by_hand.unsaved)}; "
         "take them back, adopt them into Git, or run `write memory` on the device"
     )
+
+
+def describe_maybe_saved(status: IOSXEConfigStatus) -> str:
+    """Say which changes by hand the last save may have kept; "" if there are none."""
+    if status.by_hand is None or not status.by_hand.maybe_saved:
+        return ""
+    return f"changes by hand from the moment of the last save may have been saved: {format_list(status.by_hand.maybe_saved)}"

@@ -86,7 +86,7 @@ class CliSession(Protocol):
 
 @runtime_checkable
 class StartupSession(Protocol):
-    """Optional for a session: the flag for unsaved changes. Without it, only the history holds a save back."""
+    """Optional for a session: the flag for unsaved changes. Without it, only a device with a history holds a save back."""
 
     async def read_saved(self) -> DeviceReading[SavedConfiguration]: ...
 
@@ -161,14 +161,6 @@ class CommandLister(Protocol):
 
     def digest_listing_rules(self) -> str:
         """Return a text that changes whenever the same configuration could get another listing."""
-
-
-@runtime_checkable
-class ReadSplitter(Protocol):
-    """Optional for a driver: the rest of a read. Without it, only the history shows a recovery what changed there."""
-
-    def drop_selected(self, whole: Payload, subtree: Payload) -> Payload:
-        """Return the part of the read `whole` that the filter `subtree` does not select."""
 
 
 @runtime_checkable

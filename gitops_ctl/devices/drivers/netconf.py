@@ -17,7 +17,7 @@ from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import DeviceSyncState, TransactionMode
 from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences, list_lines
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
-from gitops_ctl.devices.yang.encoding.filtered_reads import drop_selected, matches_filtered_read
+from gitops_ctl.devices.yang.encoding.filtered_reads import matches_filtered_read
 from gitops_ctl.devices.yang.encoding.masking import format_masked
 from gitops_ctl.devices.yang.encoding.tree import build_xml, parse_tree
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
@@ -174,7 +174,6 @@ class NetconfDriver(ABC):
     ) -> bool:
         return matches_filtered_read(whole, filtered, subtree)
 
-    drop_selected = staticmethod(drop_selected)
     compute_digest = staticmethod(compute_digest)
     list_differences = staticmethod(list_differences)
     drop_unreadable = staticmethod(drop_unreadable)

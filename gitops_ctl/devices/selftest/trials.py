@@ -8,7 +8,7 @@ Three rules keep a selftest safe beside other users of a device:
 """
 
 import secrets
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Final
@@ -16,6 +16,7 @@ from typing import Final
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, UnusableResponse
 from gitops_ctl.devices.config.reasons import TransactionReason
+from gitops_ctl.devices.config.worker.transaction.events import TransactionEvents
 from gitops_ctl.devices.config.worker.transaction.model import (
     Attempt,
     Prepare,
@@ -67,7 +68,7 @@ class PendingTrial:
     deadline_s: float
 
 
-class TrialWriter:
+class TrialWriter(TransactionEvents):
     """Makes a selftest's trial writes to one device, and tracks what it may have left there in order to remove it.
 
     Attributes:
@@ -180,26 +181,29 @@ class TrialWriter:
             self._pending = self._pending and PendingTrial("", self._pending.deadline_s)
         return outcome
 
+    async def store_step(self, attempt: Attempt) -> None:
+        clock = self.device.clock
+        left_s = (attempt.deadline - clock.wall()).total_seconds()
+        self._pending = PendingTrial(attempt.persist_id, clock.boot_s() + left_s)
+
+    def list_secrets(self) -> Iterable[str]:
+        return self.device.mask.values
+
     def _build_state(self) -> TransactionState:
         device = self.device
         timers = self.timers
 
-        async def note_attempt(attempt: Attempt) -> None:
-            left_s = (attempt.deadline - device.clock.wall()).total_seconds()
-            self._pending = PendingTrial(attempt.persist_id, device.clock.boot_s() + left_s)
-
         # The opt-in for a device without a timer was checked before the first write.
-        options = TransactionOptions(timers.timer_s, timers.margin_s, write_startup=False, allow_without_timer=True)
+        options = TransactionOptions(timers.timer_s, timers.margin_s, allow_without_timer=True)
         context = TransactionContext(
             driver=device.driver,
             client=device.client,
             endpoint=device.endpoint,
             filter=self.loopback.filter,
-            record=note_attempt,
+            events=self,
             clock=device.clock,
             digest_key=secrets.token_bytes(32),
             options=options,
-            list_secrets=lambda: device.mask.values,
         )
         return TransactionState(context)
 

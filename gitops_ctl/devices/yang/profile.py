@@ -21,7 +21,7 @@ from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.partial.modes import CommandModes
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail
-from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, decode_ownership
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_types import SecretSetting, check_secret
 from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
@@ -165,6 +165,13 @@ class Dialect:
         A driver overrides this to convert records that its earlier versions wrote.
         """
         return decode_ownership(text)
+
+    def is_side_effect(self, path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:
+        """Hook to say that a device changes the node at `path` by itself. Default: none does.
+
+        `written` are the nodes that the last write has changed, and `running` is all of the device now.
+        """
+        return False
 
     def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         """Hook for the undeclared nodes that a device drops in this write, and that must be set again. Default: none.

@@ -123,11 +123,6 @@ class DeviceSessions:
         finally:
             places.own -= 1
 
-    @property
-    def for_subscription(self) -> NetconfSessionFactory:
-        """The factory for the first place, while the history does not use it."""
-        return self._client
-
     def for_guests(
         self,
         *,

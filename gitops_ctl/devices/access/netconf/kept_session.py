@@ -9,7 +9,7 @@ credentials nor the address. Two kinds of step have their own session factories:
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, nullcontext
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Self
@@ -88,3 +88,13 @@ class _Sessions:
 
     def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
         return self.keeper._open(endpoint, is_new=self.is_new, is_kept=self.is_kept)
+
+
+@dataclass(frozen=True, slots=True)
+class OpenSession:
+    """The session factory for a caller that has logged in already, and closes the session itself."""
+
+    opened: NetconfSession
+
+    def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
+        return nullcontext(self.opened)

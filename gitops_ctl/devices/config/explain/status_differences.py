@@ -11,10 +11,11 @@ from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.observation import list_status_notes
 from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.devices.config.unsaved import describe_maybe_saved
 from gitops_ctl.devices.yang.data.diff import format_data_changes, format_data_json
 from gitops_ctl.devices.yang.data.tree import format_key
 
-_NOTE_FIELDS = ("phase", "plan", "grant", "cli", "unsaved")
+_NOTE_FIELDS = ("phase", "plan", "grant", "cli", "unsaved", "byHand")
 
 
 def describe_write(obj: JsonObject) -> JsonObject:
@@ -71,6 +72,7 @@ def _list_notes(live: LiveConfig) -> list[str]:
     fields = {name: status[name] for name in _NOTE_FIELDS if name in status}
     drift: JsonObject = {"total": live.drift.total, "entries": entries}
     try:
-        return list_status_notes(parse(IOSXEConfigStatus, {**fields, "drift": drift}))
+        parsed = parse(IOSXEConfigStatus, {**fields, "drift": drift})
     except Refused:
         return ["the status was written by a newer version, and may list more than is shown"]
+    return list(filter(None, (*list_status_notes(parsed), describe_maybe_saved(parsed))))

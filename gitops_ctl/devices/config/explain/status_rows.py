@@ -61,6 +61,7 @@ def _describe_write(obj: JsonObject) -> JsonObject:
         or status.cli
         or (status.plan and status.plan.blockers)
         or status.unsaved
+        or (status.by_hand and status.by_hand.maybe_saved)
     ):
         return {"differences": [], "changes": [], "notes": []}
     from gitops_ctl.devices.config.explain.status_differences import describe_write  # noqa: PLC0415  it loads the mapping tables

@@ -56,10 +56,9 @@ class HandHistory:
         standing = self._list_standing([entry for entry in self.entries if not entry.is_mixed])
         return [edit.path for edit in select_uppermost(standing) if not edit.is_removal]
 
-    def list_since(self, entry_id: str) -> list[HandEdit]:
-        """Return what the device still has of the changes after an entry, or of all if that is not among them."""
-        ids = [entry.id for entry in self.entries]
-        return self._list_standing(self.entries[ids.index(entry_id) + 1 :] if entry_id in ids else self.entries)
+    def index_standing(self) -> dict[NodePath, HandEdit]:
+        """Return the latest change of each node, if the device still has it."""
+        return {edit.path: edit for entry in self.entries for edit in self._list_standing([entry])}
 
     def _list_standing(self, entries: Sequence[EntryEdits]) -> list[HandEdit]:
         """Return the nodes that differ from what they were before these entries."""

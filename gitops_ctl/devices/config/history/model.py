@@ -21,6 +21,10 @@ _TRAILERS: Final = {
     "renamed_from": "Renamed-From",
 }
 _USER_TRAILER: Final = "Changed-By"
+_SAVE_TRAILER: Final = "May-Be-Saved"
+_SYNC_USER: Final = "yang_mgmt_infra"
+"""The account with which IOS XE copies its running configuration into the datastore."""
+OWN_PROCESS: Final = "the switch's own process"
 FIRST_READ: Final = "first read"
 LOSS_TRAILER: Final = "Lost-Before: true\n"
 """Ends the message of an entry if the one before it is missing: a repair left it out, or it was not recorded."""
@@ -42,6 +46,7 @@ class StateOrigin:
         trigger: why the worker wrote to the device; empty if it did not.
         commit, signer: of that write.
         renamed_from: the device's former name, in the entry that records a rename.
+        may_be_saved: the entry has a foreign change from the moment in which the worker saved the device.
     """
 
     users: tuple[str, ...] = ()
@@ -52,8 +57,13 @@ class StateOrigin:
     platform: str = ""
     driver: str = DEFAULT_DRIVER
     renamed_from: str = ""
+    may_be_saved: bool = False
 
     def describe(self, *, is_first: bool) -> str:
+        note = "; a change by hand may have been saved" if self.may_be_saved else ""
+        return self._describe_cause(is_first=is_first) + note
+
+    def _describe_cause(self, *, is_first: bool) -> str:
         if self.trigger:
             causes = {"Drift": "drift repaired", "SecretRotation": "secret changed", "Undo": "undone"}
             cause = causes.get(self.trigger, "applied")
@@ -235,10 +245,16 @@ def clean_text(text: str) -> str:
     return "".join(character if character.isprintable() else " " for character in text[:_MAX_TEXT_LENGTH]).strip()
 
 
+def name_user(user: str) -> str:
+    """Return the name under which people see a user that a device has named."""
+    return OWN_PROCESS if user == _SYNC_USER else clean_text(user)
+
+
 def format_message(device: str, origin: StateOrigin, *, is_first: bool) -> str:
     """Return the commit message of a history entry: a subject for people, and the origin as trailers."""
     pairs = [(_USER_TRAILER, user) for user in origin.users]
     pairs += [(name, getattr(origin, field)) for field, name in _TRAILERS.items()]
+    pairs.append((_SAVE_TRAILER, "true" if origin.may_be_saved else ""))
     trailers = "".join(f"{name}: {clean_text(value)}\n" for name, value in pairs if value)
     return f"{device}: {clean_text(origin.describe(is_first=is_first))}\n\n{trailers}"
 
@@ -247,5 +263,6 @@ def parse_message(message: str) -> StateOrigin:
     """Return the origin that the trailers of a history entry's commit message record."""
     pairs = [(name, clean_text(value)) for name, _, value in (line.partition(": ") for line in message.split("\n")[2:])]
     values = {_TRAILERS["driver"]: DEFAULT_DRIVER, **dict(pairs)}
-    users = tuple(value for name, value in pairs if name == _USER_TRAILER)
-    return StateOrigin(users=users, **{field: values.get(name, "") for field, name in _TRAILERS.items()})
+    users = tuple(name_user(value) for name, value in pairs if name == _USER_TRAILER)
+    fields = {field: values.get(name, "") for field, name in _TRAILERS.items()}
+    return StateOrigin(users=users, may_be_saved=_SAVE_TRAILER in values, **fields)

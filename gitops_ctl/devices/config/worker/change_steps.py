@@ -13,13 +13,11 @@ from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock,
 from gitops_ctl.devices.config.worker.value_names import describe_unverified, is_accepted, list_names
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
-from gitops_ctl.devices.yang.plan.differences import list_removed_paths
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
-from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
+from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.reverse import list_overwritten, plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.plan.temporary import claim_temporary
-from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
 from gitops_ctl.devices.yang.plan.tree_planner import get_planning_rules
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, format_path
@@ -34,7 +32,7 @@ class ReversePlanner:
     def __init__(self, driver: ConfigDriver, plan: ConfigPlan, profile: DeviceProfile) -> None:
         self._plan = plan
         # Older nodes are sent as the device showed them.
-        self._parse = partial(
+        self.parse = partial(
             driver.parse, mask=plan.desired.mask, profile=replace(profile, release=profile.model_release)
         )
 
@@ -45,8 +43,8 @@ class ReversePlanner:
         """
         plan = self._plan
         assume = get_planning_rules(plan.desired).assume_written
-        old = assume(self._parse(before), plan.previous_ownership, plan.desired)
-        return plan_reverse(old, assume(self._parse(now), plan.ownership, plan.desired), plan.edit)
+        old = assume(self.parse(before), plan.previous_ownership, plan.desired)
+        return plan_reverse(old, assume(self.parse(now), plan.ownership, plan.desired), plan.edit)
 
     def list_unrestorable(self) -> list[str]:
         """Return the paths of the values that the write replaced, and of which the device had shown only a part."""
@@ -54,7 +52,7 @@ class ReversePlanner:
 
     def compare(self, before: Payload | None, now: Payload | None) -> EditNode:
         """Return the edit from `now` back to `before`, for only the differences that the two reads show."""
-        return plan_reverse(self._parse(before), self._parse(now), self._plan.edit)
+        return plan_reverse(self.parse(before), self.parse(now), self._plan.edit)
 
 
 class _StagedEdit:
@@ -126,13 +124,9 @@ class PlanSteps(_StagedEdit):
         """The record of the nodes that the configuration owns, to be stored before the first edit is sent."""
         return self.claim_temporary(self._review.pending_ownership)
 
-    def list_removed(self) -> list[NodePath]:
-        """Return the nodes that the write removes from the device."""
-        return list(list_removed_paths(self._plan.edit))
-
-    def digest_result(self, key: bytes) -> str:
-        """Return the `digest_tree` of the planned read as the write is to leave it."""
-        return digest_tree(self._plan.edit.build_result(), key)
+    def build_trees(self) -> tuple[ConfigNode, ConfigNode]:
+        """Return the planned read as it is, and as the write is to leave it."""
+        return self._plan.observed, self._plan.edit.build_result()
 
     def claim_temporary(self, pending: Ownership) -> Ownership:
         """Return a pending record with the entries that the write adds only for a while."""
@@ -217,6 +211,10 @@ class UndoSteps(_StagedEdit):
         return self._add_precautions(
             PreparedChange(self._build_stage(), self.is_applied, self._build_reverse, steps=self)
         )
+
+    def build_trees(self, now: Payload | None) -> tuple[ConfigNode, ConfigNode]:
+        """Return the read `now`, and the one to which the undo leads."""
+        return self._reverse.parse(now), self._reverse.parse(self._before)
 
     def is_applied(self, payload: Payload | None) -> bool:
         """Return True if a read shows the earlier configuration. The read is kept for `review`."""

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.history.hand_edits import HandHistory
 from gitops_ctl.devices.config.history.model import HistoryAnswer, HistoryEntry, HistoryPack, PastWrite, StateOrigin
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
+from gitops_ctl.devices.config.worker.baseline import BaselineFiles
 from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
@@ -121,6 +122,7 @@ class ConfigWorkerDependencies:
     events: EventRecorder
     steps: StepFiles
     undo_files: UndoFiles
+    baselines: BaselineFiles
     given_specs: GivenSpecFiles
     known_secrets: KnownSecretFiles
     transcripts: TranscriptFiles

@@ -91,10 +91,6 @@ class DeviceAccess:
             self._is_routine = False
             self._is_verified = False  # a write verifies the chassis that its own login reaches
 
-    def is_other_user(self, user: str) -> bool:
-        """Return True if a notification names a user, and that is not the worker's."""
-        return user not in ("", self.endpoint.login.username)
-
     async def read_held[T](self, read: Callable[[ConfigSession], Awaitable[T]]) -> T | None:
         """Run `read` in the session of the history. Return None if that cannot be lent, or fails."""
         return await self.deps.netconf.held.read(self.endpoint, partial(self._run_in_session, read))

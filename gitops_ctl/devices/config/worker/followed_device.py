@@ -22,10 +22,11 @@ class FollowedDevice:
         users: named in the notifications that no read has followed yet.
         started_at, late_users: the start of the last read, and those of `users` that were named after it.
         changes: the number of changes that the worker did not make.
-        other_notifications: the number of notifications that named another user than the worker's.
+        judged_by: the configurations that have found no trial since the last such change.
         changed_by: the users of the last such change; None before the first, and after the device was in sync again.
         write: the worker's own, which no read has followed yet.
         has_missed_write: no read has followed an earlier write either, or this one was interrupted.
+        may_be_saved: the next entry has a foreign change from the moment of a save.
         has_lost_session, login_failure: the subscription has ended; and why the login after that failed.
         failures, losses: reads that failed, and subscriptions that ended early, in a row.
         has_retried: a read was repeated to subscribe, and there has been no subscription since.
@@ -45,10 +46,11 @@ class FollowedDevice:
     started_at: datetime | None = None
     late_users: set[str] = field(default_factory=set)
     changes: int = 0
-    other_notifications: int = 0
+    judged_by: set[str] = field(default_factory=set)
     changed_by: tuple[str, ...] | None = None
     write: WriteRecord | None = None
     has_missed_write: bool = False
+    may_be_saved: bool = False
     has_lost_session: bool = False
     login_failure: ConfigBlocked | None = None
     failures: int = 0

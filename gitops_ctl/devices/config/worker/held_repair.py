@@ -27,7 +27,6 @@ from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.state import ConfigSchedule
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
-from gitops_ctl.devices.config.worker.write_history import WriteHistory
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, encode_filter
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.plan.held import select_held
@@ -209,8 +208,7 @@ class HeldRepair:
             store, self.device, repair.record, saves=saves, mask_key=planner.mask_key, secrets=planner.mask.values
         )
         self.schedule.chassis.note_write()
-        history = WriteHistory(self.recorder, self.device)
-        async with history.record_result(store, repair.record):
-            delay_s = await writer.write(planner, repair.plan, repair.comparison, history, is_permitted=is_permitted)
+        async with saves.history.record_result(store, repair.record):
+            delay_s = await writer.write(planner, repair.plan, repair.comparison, is_permitted=is_permitted)
             await store.update(store.status.model_copy(update={"held_repair": None}))
             return delay_s

@@ -20,7 +20,6 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
-from gitops_ctl.devices.config.unsaved import is_save_due
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.claims import may_need_claims, prepare_claims
 from gitops_ctl.devices.config.worker.comparison_report import CheckResult, ComparisonReporter
@@ -157,21 +156,20 @@ class ConfigPipeline:
         if check.decision.trigger == "Drift":
             await self._deps.events.flush()  # drift is announced before it is gone
 
-        saves = SaveGuard(self._store, device, self._recorder, planner, check.comparison, check.decision.trigger)
+        saves = SaveGuard(self._store, device, self._recorder, planner)
         writer = self._create_writer(saves, check.record, planner)
         self._schedule.chassis.note_write()
 
         # The history gets the configuration from before and after the write.
-        history = WriteHistory(self._recorder, device)
-        async with history.record_result(self._store, check.record):
-            # Take the device's Lease, and run the transaction: lock, write, prove, confirm and save.
-            delay_s = await writer.write(planner, check.plan, check.comparison, history)
+        async with saves.history.record_result(self._store, check.record):
+            # Take the device's Lease, and run the transaction (lock, write, prove and confirm), and save.
+            delay_s = await writer.write(planner, check.plan, check.comparison)
             self._schedule_postponed_check(writer)
             if delay_s:  # the outcome is not known yet, so a later reconcile recovers the write
                 return delay_s
 
             # Only a new read can show that the device is in sync.
-            return await self._compare_after_write(device, planner, history, check.filter, writer.last_read)
+            return await self._compare_after_write(device, planner, saves.history, check.filter, writer.last_read)
 
     def _is_routine(self) -> bool:
         """Return True if this comparison only repeats the last one. Who asks for one also wants the login tried."""
@@ -257,14 +255,12 @@ class ConfigPipeline:
         secrets = planner.mask.values if planner else await self._deps.remember_secrets(self._device_key.name, ())
 
         self._store.on_attempt()  # a device that does not answer must not hold up the recovery of others
-        async with (
-            self._access_device() as device,
-            WriteHistory(self._recorder, device).record_result(self._store, record),
-        ):
+        async with self._access_device() as device:
             saves = SaveGuard(self._store, device, self._recorder, None if undone else planner)
             writer = DeviceWriter(self._store, device, record, saves=saves, mask_key=key, secrets=secrets)
-            delay_s = await writer.recover(is_applied, undone)
-            await self._store.update(self._store.status)
+            async with saves.history.record_result(self._store, record):
+                delay_s = await writer.recover(is_applied, undone)
+                await self._store.update(self._store.status)
             return delay_s
 
     async def _create_recovery_planner(self, record: WriteRecord) -> ConfigPlanner | None:
@@ -300,14 +296,12 @@ class ConfigPipeline:
         steps = await planner.prepare_undo(undone)
         record = undone.build_write()
 
-        async with (
-            self._access_device() as device,
-            WriteHistory(self._recorder, device).record_result(self._store, record),
-        ):
-            writer = self._create_writer(SaveGuard(store, device, self._recorder), record, planner)
-            delay_s = await writer.undo(undone, steps)
-            device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
-            await store.update(store.status)
+        async with self._access_device() as device:
+            saves = SaveGuard(store, device, self._recorder)
+            async with saves.history.record_result(store, record):
+                delay_s = await self._create_writer(saves, record, planner).undo(undone, steps)
+                device.context.samples.add(self._worker.clock.boot_s(), delays_s=NEW_LINK_DELAYS_S)
+                await store.update(store.status)
             return delay_s
 
     async def _read_undo_record(self, generation: int, key: bytes) -> UndoRecord | None:
@@ -372,7 +366,7 @@ class ConfigPipeline:
             return
 
         with store.suppress(ConfigBlocked, action="save to startup"):
-            if await SaveGuard(store, device, self._recorder).save_unless_changed():
+            if await SaveGuard(store, device, self._recorder).save():
                 store.defer(store.status.model_copy(update={"unsaved": None}))
 
     async def _compare_after_write(
@@ -390,11 +384,6 @@ class ConfigPipeline:
         """
         store = self._store
         if not store.stored_attempt:  # the writer has stored the outcome itself
-            return 0.0
-
-        # Only the history's entry of this write shows whether a save that was left out may be made up for.
-        if is_save_due(store.status, write_startup=store.spec.write_startup):
-            await store.update(store.status)
             return 0.0
 
         # The next reconcile meets whatever goes wrong here again, and reports it.
@@ -449,7 +438,8 @@ class ConfigPipeline:
             held=comparison.plan.held,
             overridden=comparison.plan.overridden,
         )
-        plan = await SaveGuard(store, device, self._recorder, planner, comparison, find_trigger(inputs)).review(plan)
+        saves = SaveGuard(store, device, self._recorder, planner, observed.profile)
+        plan = await saves.review(plan, comparison, find_trigger(inputs))
         decision = decide(replace(inputs, status=store.status, plan=plan))
         if decision.leads_to_write and (hold := await store.fetch_hold()):
             decision = hold_decision(decision, hold)

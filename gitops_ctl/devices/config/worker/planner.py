@@ -2,7 +2,7 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import Executor
 from dataclasses import dataclass, replace
 
@@ -41,7 +41,7 @@ from gitops_ctl.devices.config.worker.short_work import run_by_size
 from gitops_ctl.devices.config.worker.state import RENDERED_BRANCHES, LastResult, PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.status import list_unsent_blocks
 from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, RunningConfig
-from gitops_ctl.devices.config.worker.undeclared import list_undeclared
+from gitops_ctl.devices.config.worker.undeclared import DeclaredPaths, find_declared, list_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.config.worker.value_names import describe_unlisted_foreign, is_accepted
 from gitops_ctl.devices.drivers.base import LockoutFinder
@@ -59,7 +59,6 @@ from gitops_ctl.devices.yang.plan.ownership import (
     NodePath,
     Ownership,
     encode_ownership,
-    list_removable_paths,
     release_keys,
 )
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
@@ -389,18 +388,19 @@ class ConfigPlanner:
         _require_within_limit(len(ownership))
         return ownership
 
-    async def list_undeclared(self, paths: Sequence[NodePath], foreign: Collection[NodePath] = ()) -> list[NodePath]:
-        """Return the nodes that no comparison of any object covers, and those of `foreign` that a declared list lacks."""
-        keys = self._store.sibling_keys
-        inputs = (self._spec_digest, self._profile, keys, paths, foreign)
+    async def list_undeclared(self, paths: Sequence[NodePath]) -> list[NodePath]:
+        """Return the nodes that no comparison of any object covers."""
+        inputs = (self._spec_digest, self._profile, keys := self._store.sibling_keys, paths)
         if (found := self._memo.undeclared.find(inputs)) is None:
-            found = await self._run(lambda: list_undeclared(paths, self._render(), self._profile, keys, foreign))
+            found = await self._run(lambda: list_undeclared(paths, self._render(), self._profile, keys, ()))
             self._memo.undeclared.keep(inputs, found)
         return found
 
-    async def list_dropped(self) -> list[NodePath]:
-        """Return the nodes that are still owned, and that the spec no longer has."""
-        return await self.list_undeclared(list(list_removable_paths(self._read_ownership())))
+    async def find_declared(self, whole: Payload | None, paths: set[NodePath], ownership: str | None) -> DeclaredPaths:
+        """Tell which changed nodes of a whole read Git accounts for. `ownership` replaces the stored record."""
+        owned = self._read_ownership() if ownership is None else self._profile.dialect.read_ownership(ownership)
+        inputs = (whole, self._release_moved_keys(owned), self._store.status.reported_lists or ())
+        return await self._run_in_thread(lambda: find_declared(paths, self._plan(*inputs), self._profile))
 
     async def hash_spec(self) -> str:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""

@@ -12,7 +12,7 @@ The read after a write also answers the notification of that write, so the task 
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 from contextlib import AsyncExitStack
 from dataclasses import replace
 from datetime import datetime
@@ -35,12 +35,14 @@ from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.hand_edits import HandHistory
 from gitops_ctl.devices.config.history.model import (
+    OWN_PROCESS,
     HistoryDamaged,
     HistoryEntry,
     HistoryGap,
     PastWrite,
     StateOrigin,
     clean_text,
+    name_user,
 )
 from gitops_ctl.devices.config.history.revealed import reveal_values
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -133,19 +135,19 @@ class HistoryRecorder:
     def count_changes(self, name: str) -> int:
         return followed.changes if (followed := self._devices.get(name)) else 0
 
-    def is_subscribed(self, name: str) -> bool:
-        return name in self._subscribed
+    def has_unjudged_change(self, name: str, config_name: str) -> bool:
+        """Return True if others have changed the device since `note_judged` for this configuration."""
+        followed = self._devices.get(name)
+        return followed is not None and followed.changes > 0 and config_name not in followed.judged_by
 
-    def note_notification(self, device: DeviceAccess, user: str) -> None:
-        """Have a device read, because it has reported a change. The entry of that read names `user`."""
-        if (followed := self._devices.get(device.context.key.name)) is not None:
-            followed.note_user(user)
-            followed.other_notifications += device.is_other_user(user)
-            followed.reader.trigger()
+    def note_judged(self, name: str, config_name: str) -> None:
+        if (followed := self._devices.get(name)) is not None:
+            followed.judged_by.add(config_name)
 
-    def count_other_notifications(self, name: str) -> int:
-        """Return how often the device has named another user for a change. Unlike `count_changes`, it needs no read."""
-        return followed.other_notifications if (followed := self._devices.get(name)) else 0
+    def note_maybe_saved(self, name: str) -> None:
+        """Have the next entry say that a save may have kept a foreign change in it."""
+        if (followed := self._devices.get(name)) is not None:
+            followed.may_be_saved = True
 
     def get_login_failure(self, name: str) -> ConfigBlocked | None:
         """Return why no new login succeeded after the session with a device ended; None once the device answers."""
@@ -324,7 +326,7 @@ class HistoryRecorder:
     ) -> None:
         name = device.context.key.name
         write = followed.write
-        own = {"", device.endpoint.login.username} if write else {""}
+        own = {"", OWN_PROCESS, device.endpoint.login.username} if write else {""}
 
         try:
             if followed.read_at is None:
@@ -345,6 +347,7 @@ class HistoryRecorder:
         followed.users = set(followed.late_users)
         followed.write = None
         followed.has_missed_write = False
+        followed.may_be_saved = False
         followed.login_failure = None
         followed.problem = None
         followed.read_at = followed.started_at
@@ -378,6 +381,7 @@ class HistoryRecorder:
     def _note_change(self, name: str, followed: FollowedDevice, users: tuple[str, ...]) -> None:
         followed.changes = followed.changes + 1
         followed.changed_by = users
+        followed.judged_by.clear()
         self._on_change(name)
 
     async def _continue_former_name(self, device: DeviceAccess) -> None:
@@ -425,6 +429,7 @@ class HistoryRecorder:
             release=clean_text(running.release),
             platform=running.platform,
             driver=device.driver_name.upper(),
+            may_be_saved=followed.may_be_saved,
         )
 
         def store() -> HistoryEntry | None:
@@ -491,7 +496,8 @@ class HistoryRecorder:
 
         async def receive() -> None:
             while True:
-                self.note_notification(device, clean_text(await session.wait_for_change()))
+                followed.note_user(name_user(await session.wait_for_change()))
+                followed.reader.trigger()
 
         try:
             async with stack:
@@ -550,9 +556,10 @@ async def _pack(pack: Callable[[], Iterator[NamespacedName]]) -> float:
     return _PACK_S
 
 
-def _mask_users(users: Iterable[str], mask: SecretMask) -> tuple[str, ...]:
+def _mask_users(users: Collection[str], mask: SecretMask) -> tuple[str, ...]:
     """Return the sorted names, with a fingerprint in place of each one that the data takes from a Secret."""
-    return tuple(sorted(mask.format_masked(user) if mask.has_referenced(user) else user for user in users))
+    named = set(users) - {OWN_PROCESS} or users  # the device's sync only follows what a person has typed
+    return tuple(sorted(mask.format_masked(user) if mask.has_referenced(user) else user for user in named))
 
 
 def _is_lasting(error: Exception) -> bool:

@@ -1,246 +1,319 @@
-"""Keeps a save to startup from making a colleague's trial permanent.
+"""Decides whether a device may be saved to startup, and saves it. Each write, undo, recovery and repair ends here.
 
-A person who tries something without saving relies on a reload to take it back, and a save stores all of running. So the
-worker does not save while the device has unsaved changes, and its history has a change by hand since the last save that
-Git does not declare. Without a history, any unsaved change that is not the worker's own counts. A write that is rolled
-back or not saved sets the device's flag too, so `status.byHand.ownDigest` remembers the configuration that it has left.
+A person who tries something without saving relies on a reload to take it back, and a save stores all of running. So a
+device is saved only if all that differs from its `Baseline` is the worker's own, or is as Git declares it. Neither the
+user in a notification nor the way in which the write ended counts. ADR 0138 has the reasons.
 
-A device tells nobody that it was saved. So its flag is read for as long as the history has newer changes by hand than
-`status.byHand.savedEntry`, which moves on once the flag says that all is saved.
-
-The decision is made under the device's lock, but the save cannot hold that; see `other_users`.
+A read at which the device's flag says that all is saved becomes the baseline. A flag that nothing explains holds the
+save too, because NETCONF hides some lines.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
-from contextlib import aclosing
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Sequence
 from functools import partial
-from typing import Final, TypeAlias
 
-from gitops_ctl.api.cisco.iosxe_config_status import (
-    MAX_BLOCKERS,
-    MAX_DECLARED_REMOVALS,
-    MAX_UNSAVED_CHANGES,
-    ChangesByHand,
-    PublishedPlan,
-)
-from gitops_ctl.core.canonical import digest
+from msgspec.structs import replace
+
+from gitops_ctl import __version__
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_BLOCKERS, MAX_UNSAVED_CHANGES, ChangesByHand, PublishedPlan
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
-from gitops_ctl.devices.config.history.hand_edits import HandEdit, HandHistory, select_uppermost
+from gitops_ctl.devices.config.history.hand_edits import HandEdit
 from gitops_ctl.devices.config.history.model import clean_text
-from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.unsaved import UNKNOWN_CHANGE, describe_unsaved
+from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
-from gitops_ctl.devices.config.worker.other_users import OtherUsers
+from gitops_ctl.devices.config.worker.own_changes import describe_write, list_changed, select_own, select_second_nodes
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore
-from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionOutcome, TransactionResult
-from gitops_ctl.devices.drivers.base import ConfigSession, StartupSession
+from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock
+from gitops_ctl.devices.config.worker.transaction.state import BUSY_POLLS, SYNC_POLL_S
+from gitops_ctl.devices.config.worker.undeclared import DeclaredPaths
+from gitops_ctl.devices.config.worker.write_history import WriteHistory
+from gitops_ctl.devices.drivers.base import ConfigSession, digest_payload
 from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.worker.startup import DeviceSyncing, read_flag, save_if_ours
+from gitops_ctl.devices.yang.plan.overlay import is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode
 
-_UNKNOWN_CHANGE: Final = "a change that no history names"
-_NO_DIGEST: Final = "unknown"
-"""As `ownDigest`: no configuration is known to be the worker's own."""
-
-_Flag: TypeAlias = DeviceReading[SavedConfiguration]
-_ReadFlag: TypeAlias = Callable[[], Awaitable[_Flag]]
-_ReadAll: TypeAlias = Callable[[], Awaitable[Payload | None]]
+type _Flag = DeviceReading[SavedConfiguration]
 
 
-@dataclass(frozen=True, slots=True)
 class SaveGuard:
-    """Decides whether one device may be saved, and keeps the changes that forbid it in `status.byHand`.
+    """Judges and saves one device during one reconcile, and keeps the changes that forbid a save in `status.byHand`.
+
+    Without a `planner`, Git accounts for no change, as it must be for a write that leaves drift on the device.
+    `profile` is the device's, if the status does not have it yet.
 
     Attributes:
-        planner, comparison: tell what Git declares. Without a planner each change by hand counts, as it must for a write
-            that leaves drift on the device.
-        trigger: why the comparison's changes are to be written.
+        history: shares the reads around a write.
     """
 
-    store: ConfigStore
-    device: DeviceAccess
-    recorder: HistoryRecorder | None
-    planner: ConfigPlanner | None = None
-    comparison: DeviceComparison | None = None
-    trigger: Trigger = "Drift"
+    def __init__(
+        self,
+        store: ConfigStore,
+        device: DeviceAccess,
+        recorder: HistoryRecorder | None,
+        planner: ConfigPlanner | None = None,
+        profile: DeviceProfile | None = None,
+    ) -> None:
+        self.device = device
+        self.history = WriteHistory(recorder, device)
+        self._store = store
+        self._recorder = recorder
+        self._planner = planner
+        self._profile = profile or store.get_profile()
+        self._has_startup = self._profile.dialect.has_startup
+        self._name = device.context.key.name
+        self._baseline: Baseline | None = None
+        self._stored: Baseline | None = None
+        self._next_write: OwnWrite | None = None
 
-    async def review(self, plan: PublishedPlan) -> PublishedPlan:
+    # Before a write
+
+    async def review(self, plan: PublishedPlan, comparison: DeviceComparison, trigger: Trigger) -> PublishedPlan:
         """Return a plan with what the changes by hand mean for it: no save, or no write at all."""
-        changes = await self.find_obstacles(is_write=self._changes_login())
-        if not (changes and plan.saves_startup):
-            return plan
+        changes_login = self._changes_login(comparison, trigger)
+        if not (self._has_startup and self._store.spec.write_startup):
+            self._set_status(unsaved=())
+        elif self._is_read_due() or changes_login:
+            # The read under the lock decides, so a failure here need not stop a comparison.
+            with self._store.suppress(ConfigBlocked, action="look for unsaved changes"):
+                await self._read_device(is_written=bool(comparison.changes))
 
-        text = describe_unsaved(self.store.status)
-        if self._changes_login():
+        text = describe_unsaved(self._store.status)
+        if not (text and plan.saves_startup):
+            return plan
+        if changes_login:
             message = f"a reload would bring the old login or secret back, so the new one waits: {text}"
             blocker = build_blocker(ConfigReason.UNSAVED_BY_HAND, message)
             return plan.model_copy(update={"blockers": (blocker, *(plan.blockers or ()))[:MAX_BLOCKERS]})
         notes = limit_notes([f"nothing is saved to startup: {text}", *(plan.notes or ())])
         return plan.model_copy(update={"notes": notes, "saves_startup": None})
 
-    async def may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
-        """Decide under the device's lock, before the edit. Raises PlanOutdated if the write has to wait instead."""
+    def _is_read_due(self) -> bool:
+        """A device tells nobody that it was saved, so it is asked for as long as something holds the save."""
+        is_changed = self._recorder is not None and self._recorder.has_unjudged_change(self._name, self._store.key.name)
+        is_held = bool(describe_unsaved(self._store.status))
+        return is_changed or is_held or not self.device.deps.baselines.has(self._name)
 
-        async def read_all() -> Payload | None:
-            return whole
+    async def _read_device(self, *, is_written: bool) -> None:
+        device = self.device
 
-        changes = await self._update(partial(_read_flag, session), read_all, is_write=True, is_locked=True)
-        if changes and self._changes_login():
+        async def fetch_flag() -> _Flag:
+            return await device.read_held(read_flag) or await device.read_state(read_flag)
+
+        # Only a save gives such a device a baseline again, so the small read is enough.
+        baseline = await self._load()
+        if baseline.nodes is None and baseline.has_flag and not (await fetch_flag()).value.saved:
+            self._set_status(unsaved=(UNKNOWN_CHANGE,))
+            return
+
+        # The flag comes second. In the other order, a trial between the two would become the baseline.
+        whole = (await device.read(device.driver.select_all())).payload
+        await self._note_read(whole, await fetch_flag(), is_written=is_written)
+
+    async def note_locked_read(self, session: ConfigSession, whole: Payload | None) -> None:
+        """Judge all of running under the device's lock, before the edit."""
+        if self._has_startup:
+            await self._note_read(whole, await read_flag(session), is_written=True)
+
+    def require_savable(self, comparison: DeviceComparison, trigger: Trigger) -> None:
+        """Raise PlanOutdated if the read under the lock has shown that a new login or secret has to wait."""
+        if describe_unsaved(self._store.status) and self._changes_login(comparison, trigger):
             raise PlanOutdated
-        return not changes
 
-    def note_removals(self, paths: Sequence[NodePath]) -> None:
-        """Remember what a write is about to remove. If it is interrupted, the history cannot tell who did that."""
-        if self.recorder is not None:
-            known = self.store.status.by_hand or ChangesByHand()
-            declared = dict.fromkeys((*known.declared_removals, *map(_identify_removal, paths)))
-            self._keep(known.model_copy(update={"declared_removals": tuple(declared)[:MAX_DECLARED_REMOVALS]}))
+    def _changes_login(self, comparison: DeviceComparison, trigger: Trigger) -> bool:
+        """Return True if a login or a secret is to get a new value. After a repair, a reload brings none back."""
+        is_login_change = self.device.driver.is_login_change
+        return trigger != "Drift" and any(names_secret(item) or is_login_change(item) for item in comparison.changes)
 
-    async def note_outcome(self, outcome: TransactionOutcome) -> None:
-        """Without a history, remember what a write has left unsaved on the device."""
-        known = self.store.status.by_hand or ChangesByHand()
-        if outcome.saved:
-            self._keep(known.model_copy(update={"own_digest": None}))
-        elif outcome.is_save_skipped and not known.unsaved:  # the device may have more than the write
-            self._keep(known.model_copy(update={"own_digest": known.own_digest or _NO_DIGEST}))
-        elif outcome.result is TransactionResult.APPLIED and known.own_digest and not known.unsaved:
-            with self.store.suppress(ConfigBlocked, action="read the unsaved configuration"):
-                self._keep(known.model_copy(update={"own_digest": await self._digest(self._read_all)}))
+    async def expect_write(
+        self, build_trees: Callable[[], tuple[ConfigNode, ConfigNode]], cli: Sequence[OutgoingCliBlock] = ()
+    ) -> None:
+        """Note what the write is to change, given the device's part before and after it."""
+        if self._has_startup:
+            self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees(), cli))
 
-    async def refresh_history(self, running: RunningConfig | None = None) -> None:
-        """Add the device to the history before a decision. `running` is a whole read under the device's lock."""
-        if self.recorder is not None:
-            self.recorder.note_read_start(self.device.context.key.name)
-            await self.recorder.record(self.device, running)
+    async def note_write_start(self) -> None:
+        """Store the expected write before running gets it, so that a recovery knows it too."""
+        if self._next_write is not None:
+            await self._keep(replace(await self._load(), write=self._next_write, explains_flag=True))
+            self._next_write = None
 
-    async def save_unless_changed(self) -> bool:
-        """Save outside of a write and return True, unless that could keep a trial. Raises ConfigBlocked."""
-        others = OtherUsers(self.device, self.recorder)
+    # The save
 
-        async def save(session: ConfigSession) -> bool:
-            if others.is_heard():
-                return False
-            await session.save_config()
+    async def save(self, ownership: str | None = None) -> bool:
+        """Save and return True, unless that could keep a trial. Raises ConfigBlocked if the save fails.
+
+        `ownership` is the record after a write, if the status does not have it yet.
+        """
+        if not self._has_startup:
             return True
 
-        async with aclosing(others):
-            await others.listen()
-            await self.refresh_history()
-            if await self.find_obstacles(is_write=True):
-                return False
-            return await self.device.read_state(save)
+        for _ in range(BUSY_POLLS):
+            # A busy device may be taking in what someone has just typed, so each try reads it again.
+            is_saved = await self.device.read_state(partial(self._try_save, ownership))
+            if is_saved:
+                await self._check_moment(ownership)
+            if is_saved is not None:
+                return is_saved
+            await self.device.deps.worker.clock.sleep(SYNC_POLL_S)
+        raise ConfigBlocked(TransactionReason.SAVE_FAILED.value, "the device stays busy")
 
-    async def find_obstacles(self, *, is_write: bool = False) -> Sequence[str]:
-        """Return the changes that forbid a save. Without a history, it takes `is_write` to look for new ones."""
+    async def _try_save(self, ownership: str | None, session: ConfigSession) -> bool | None:
+        """Return whether the device is saved, or None if it is busy."""
 
-        async def read_flag() -> _Flag:
-            flag = await self.device.read_held(_read_flag)
-            return await self.device.read_state(_read_flag) if flag is None else flag
+        async def is_ours(whole: Payload | None) -> bool:
+            trials = await self._list_trials(whole, ownership)
+            self._set_status(unsaved=trials)
+            return not trials
 
-        return await self._update(read_flag, self._read_all, is_write=is_write)
+        try:
+            return await save_if_ours(session, self.device.driver, is_ours, device=self._name)
+        except DeviceSyncing:
+            return None
+        except NetconfRefused as refusal:
+            if self.device.driver.is_busy_refusal(refusal):
+                return None
+            raise ConfigBlocked(TransactionReason.SAVE_FAILED.value, refusal.message) from None
 
-    async def _update(
-        self, read_flag: _ReadFlag, read_all: _ReadAll, *, is_write: bool, is_locked: bool = False
+    async def _check_moment(self, ownership: str | None) -> None:
+        """Report what others have changed between the last read and now, since the save may have kept that."""
+        await self._keep(replace(await self._load(), explains_flag=False), is_stored=False)
+        trials: Sequence[str] = ()
+        with self._store.suppress(ConfigBlocked, action="read after the save"):
+            trials = await self._list_trials((await self.history.read_all()).payload, ownership)
+        await self._keep(replace(await self._load(), write=None))
+
+        self._set_status(maybe_saved=trials)
+        if trials and self._recorder is not None:
+            self._recorder.note_maybe_saved(self._name)
+
+    # The rule
+
+    async def _note_read(self, whole: Payload | None, flag: _Flag, *, is_written: bool) -> None:
+        """Judge a read with the flag that followed it. With `is_written`, what the plan overwrites holds nothing."""
+        baseline = await self._load()
+        digest = self._digest(whole)
+        has_flag = baseline.has_flag or flag.is_complete
+
+        # A device without the flag could never be seen to be saved. Only its history makes a trial stand out.
+        is_watched = self._recorder is not None or bool(describe_unsaved(self._store.status))
+        is_taken_as_saved = not has_flag and (baseline.nodes is None or not is_watched)
+
+        if flag.value.saved or is_taken_as_saved:
+            nodes = baseline.nodes if digest == baseline.digest else (await self._parse(whole))[1]
+            await self._keep(Baseline(nodes=nodes, digest=digest, has_flag=has_flag))
+        elif baseline.nodes is None or (has_flag and digest == baseline.digest and not baseline.explains_flag):
+            await self._keep(Baseline(has_flag=has_flag))
+
+        trials = await self._list_trials(whole, is_written=is_written)
+        await self._keep(replace(await self._load(), write=None))
+        self._set_status(unsaved=trials if self._store.spec.write_startup else ())
+        if not trials and self._recorder is not None:
+            self._recorder.note_judged(self._name, self._store.key.name)
+
+    async def _list_trials(
+        self, whole: Payload | None, ownership: str | None = None, *, is_written: bool = False
     ) -> Sequence[str]:
-        store = self.store
-        known = store.status.by_hand or ChangesByHand()
-        if not (store.spec.write_startup and store.get_profile().dialect.has_startup):
-            found = ChangesByHand()
-        elif (history := await self._read_history()) is not None:
-            found = await self._judge_by_history(known, history, read_flag)
-        elif known.unsaved or is_write:
-            found = await self._judge_by_flag(known, await read_flag(), read_all)
-            if is_locked and not found.unsaved:
-                found = found.model_copy(update={"own_digest": await self._digest(read_all)})
-        else:
-            found = known
+        """Return the changes in a read that forbid a save. The others become a part of the baseline, in memory."""
+        baseline = await self._load()
+        if baseline.nodes is None:
+            return (UNKNOWN_CHANGE,)
+        digest = self._digest(whole)
+        if digest == baseline.digest:
+            await self._keep(replace(baseline, foreign=frozenset(), removed=frozenset()), is_stored=False)
+            return ()
 
-        self._keep(found)
-        return found.unsaved
+        # Our own changes, and what follows from them.
+        running, nodes = await self._parse(whole)
+        changed = list_changed(baseline.nodes, nodes)
+        accepted = select_own(changed, nodes, running, baseline, self._profile.dialect)
 
-    def _keep(self, found: ChangesByHand) -> None:
-        store = self.store
-        by_hand = None if found == ChangesByHand() else found
-        if by_hand != store.status.by_hand:
-            store.defer(store.status.model_copy(update={"by_hand": by_hand}))
+        # What Git declares. That covers the device's own spelling of our values, which the ownership record has.
+        declared = DeclaredPaths()
+        if self._planner is not None and changed - accepted:
+            declared = await self._planner.find_declared(whole, changed - accepted, ownership)
+            adopted = {path for path in changed if path not in nodes and is_below(path, baseline.removed)}
+            accepted |= {*declared.in_sync, *adopted.difference(declared.planned)}
+        accepted |= select_second_nodes(changed - accepted, accepted, running, baseline)
+        foreign = frozenset(changed - accepted)
 
-    async def _read_all(self) -> Payload | None:
-        return (await self.device.read(self.device.driver.select_all())).payload
-
-    async def _digest(self, read_all: _ReadAll) -> str:
-        key = await self.device.deps.fetch_mask_key()
-        return await asyncio.to_thread(self.device.driver.compute_digest, await read_all(), key)
-
-    async def _judge_by_flag(self, known: ChangesByHand, flag: _Flag, read_all: _ReadAll) -> ChangesByHand:
-        # A device without the flag could never be seen to be saved.
-        if flag.value.saved or not (flag.is_complete or known.unsaved):
-            is_by_hand = False
-        elif known.own_digest:
-            is_by_hand = known.own_digest != await self._digest(read_all)
-        else:  # up to 0.6.0, a failed save left no digest
-            is_by_hand = bool(known.unsaved) or not self.store.status.unsaved
-        return known.model_copy(update={"unsaved": (known.unsaved or (_UNKNOWN_CHANGE,)) if is_by_hand else ()})
-
-    async def _read_history(self) -> HandHistory | None:
-        """Return None if there is no history, or if the last read of the device could not be added to it."""
-        if self.recorder is None:
-            return None
-        name = self.device.context.key.name
-        gaps, _ = self.recorder.describe_coverage([name])
-        if any(gap.reason != "ReadPending" for gap in gaps):
-            return None
-        return await self.recorder.list_changed_by_hand(name)
-
-    async def _judge_by_history(
-        self, known: ChangesByHand, history: HandHistory, read_flag: _ReadFlag
-    ) -> ChangesByHand:
-        edits = history.list_since(known.saved_entry or "")
-        if not edits:
-            return ChangesByHand(saved_entry=known.saved_entry)
-        if (await read_flag()).value.saved:
-            return ChangesByHand(saved_entry=history.entries[-1].id)
-
-        undeclared = edits
-        if self.planner is not None:
-            has_foreign = self.comparison is None or bool(self.comparison.plan.held)
-            foreign = {edit.path for edit in edits if has_foreign and not edit.is_removal}
-            paths = set(await self.planner.list_undeclared([edit.path for edit in edits], foreign))
-            undeclared = [edit for edit in edits if edit.path in paths]
-
-        # Git adopts a removal by no longer declaring the node, so it has to be remembered that Git did.
-        declared = {_identify_removal(edit.path) for edit in set(edits) - set(undeclared) if edit.is_removal}
-        declared.update(known.declared_removals)
-        standing = select_uppermost([edit for edit in undeclared if not _is_declared_removal(edit, declared)])
-        return ChangesByHand(
-            saved_entry=known.saved_entry,
-            unsaved=tuple(clean_text(edit.describe()) for edit in standing[:MAX_UNSAVED_CHANGES]),
-            declared_removals=tuple(sorted(declared)[:MAX_DECLARED_REMOVALS]),
+        moved = {path: value for path, value in baseline.nodes.items() if path not in accepted}
+        moved |= {path: nodes[path] for path in accepted if path in nodes}
+        removed = frozenset(
+            path for path in foreign - nodes.keys() if path in declared.planned or path in baseline.removed
         )
+        baseline = replace(baseline, nodes=moved, digest="" if foreign else digest, foreign=foreign, removed=removed)
+        await self._keep(replace(baseline, explains_flag=True), is_stored=False)
+        return await self._name_changes(foreign.difference(declared.planned if is_written else ()), nodes)
 
-    def _changes_login(self) -> bool:
-        """Return True if a login or a secret is to get a new value. After a repair, a reload brings none back."""
-        if self.comparison is None or self.trigger == "Drift":
-            return False
-        is_login_change = self.device.driver.is_login_change
-        return any(names_secret(change) or is_login_change(change) for change in self.comparison.changes)
+    async def _parse(self, whole: Payload | None) -> tuple[ConfigNode, dict[NodePath, bytes]]:
+        running = await asyncio.to_thread(self.device.driver.parse, whole, SecretMask(b""), self._profile)
+        return running, await asyncio.to_thread(digest_nodes, running)
+
+    def _digest(self, whole: Payload | None) -> str:
+        """Equal digests mean equal nodes. Unlike those, it covers what the device has learned, which sets its flag."""
+        return f"{__version__} {self._profile!r} {digest_payload(self.device.driver, whole)}"
+
+    # The records
+
+    async def _load(self) -> Baseline:
+        if self._baseline is None:
+            read = partial(self.device.deps.baselines.read, self._name, chassis=self.device.physical_identity)
+            self._baseline = await asyncio.to_thread(read, key=await self.device.deps.fetch_mask_key())
+            self._stored = self._baseline if self._baseline != Baseline() else None
+        return self._baseline
+
+    async def _keep(self, baseline: Baseline, *, is_stored: bool = True) -> None:
+        self._baseline = baseline
+        if is_stored and baseline != self._stored:
+            write = partial(self.device.deps.baselines.write, self._name, chassis=self.device.physical_identity)
+            await asyncio.to_thread(write, baseline, key=await self.device.deps.fetch_mask_key())
+            self._stored = baseline
+
+    def _set_status(self, **names: Sequence[str]) -> None:
+        status = self._store.status
+        found = (status.by_hand or ChangesByHand()).model_copy(update={key: tuple(names[key]) for key in names})
+        by_hand = None if found == ChangesByHand() else found
+        if by_hand != status.by_hand:
+            self._store.defer(status.model_copy(update={"by_hand": by_hand}))
+
+    async def _name_changes(self, paths: Collection[NodePath], present: Collection[NodePath]) -> list[str]:
+        """Return the uppermost changes for people. Values and users come only from the history, which is masked."""
+        uppermost = sorted(path for path in paths if not is_below(path[:-1], paths))[:MAX_UNSAVED_CHANGES]
+        if not uppermost:
+            return []
+
+        history = await self._recorder.list_changed_by_hand(self._name) if self._recorder else None
+        recorded = history.index_standing() if history else {}
+        mask = SecretMask(b"")
+        mask.add_referenced(await self.device.deps.remember_secrets(self._name, ()))
+
+        names = []
+        for path in uppermost:
+            unrecorded = HandEdit(_hide_secret_keys(path, self._profile.schema), path not in present, "", ())
+            names.append(clean_text(mask.redact_referenced(recorded.get(path, unrecorded).describe())))
+        return names
 
 
-async def _read_flag(session: ConfigSession) -> _Flag:
-    if isinstance(session, StartupSession):
-        return await session.read_saved()
-    return DeviceReading(SavedConfiguration(saved=False), ("the driver cannot tell",))
-
-
-def _is_declared_removal(edit: HandEdit, declared: set[str]) -> bool:
-    paths = (edit.path[: depth + 1] for depth in range(len(edit.path)))
-    return edit.is_removal and not declared.isdisjoint(map(_identify_removal, paths))
-
-
-def _identify_removal(path: NodePath) -> str:
-    return digest(repr(path))[-12:]
+def _hide_secret_keys(path: NodePath, root: YangNode) -> NodePath:
+    steps = []
+    schema: YangNode | None = root
+    for name, *keys in path:
+        schema = schema.children.get(name) if schema else None
+        is_secret = bool(keys) and (schema is None or any(leaf.secret for leaf in schema.key_nodes))
+        steps.append((name, REDACTED) if is_secret else (name, *keys))
+    return tuple(steps)

@@ -36,6 +36,7 @@ from gitops_ctl.core.conditions import Condition, format_list, merge_conditions,
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.unsaved import describe_maybe_saved
 from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
 from gitops_ctl.devices.config.worker.model import MAX_MESSAGE_LENGTH, Readiness, WriteRecord
 from gitops_ctl.devices.config.worker.secret_values import record_failure, record_success
@@ -77,6 +78,7 @@ class FinishedWrite:
     checked: NetworkCheckResult | None = None
     undone: UndoRecord | None = None
     is_counted: bool = False
+    is_saved: bool = False
 
     @property
     def result(self) -> OutcomeResult:
@@ -110,6 +112,8 @@ def set_readiness(
     message = f"{readiness.message} ({note})" if note else readiness.message
     if readiness.state == "Ready" and (loss := describe_loss(status, generation)):
         message += f"; {loss}"
+    if maybe_saved := describe_maybe_saved(status):
+        message += f"; {maybe_saved}"
     desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
     if readiness.state != "Ready":
         desired.append(Condition(readiness.state, "True", reason, message))
@@ -287,14 +291,14 @@ def record_write(
     )
     update: dict[str, object] = {"attempt": None, "cli": cli}
     if outcome.result is TransactionResult.APPLIED:
-        update["unsaved"] = None if outcome.saved else True
+        update["unsaved"] = None if write.is_saved else True
     if write.is_counted:
         update["history"] = (_build_history_entry(write, now), *status.history[: MAX_HISTORY_ENTRIES - 1])
     if record.trigger == "Undo":
         return _record_undo(status.model_copy(update=update), write, now)
     if write.ownership is not None:
         update["ownership"] = write.ownership or None
-    if outcome.saved and not any(record.counts.values()) and find_failure(status, record.generation):
+    if write.is_saved and not any(record.counts.values()) and find_failure(status, record.generation):
         update["outcome"] = None  # someone has asked to go on with what the device has
     if write.result in ("Blocked", record.reported) or not any(record.counts.values()):
         return status.model_copy(update=update)

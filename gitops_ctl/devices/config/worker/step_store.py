@@ -28,7 +28,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
 )
 from gitops_ctl.devices.config.worker.write_lease import WriteLease
 
-_SHORT_STEPS: Final = ((None, TransactionStep.EDITING), (TransactionStep.CONFIRMING, TransactionStep.SAVING))
+_SHORT_STEPS: Final = ((None, TransactionStep.EDITING), (TransactionStep.CONFIRMING, TransactionStep.CONFIRMED))
 """Pairs of a stored step and the next one. The second goes only to the volume: a recovery can start from the first."""
 
 

@@ -1,13 +1,40 @@
 """Tells the changes by hand that Git does not declare from those that a comparison finds as drift. No I/O."""
 
 from collections.abc import Collection
+from typing import NamedTuple
 
 from gitops_ctl.devices.config.explain.device_data import find_table_keys
 from gitops_ctl.devices.yang.lists.declared import find_declared_lists
-from gitops_ctl.devices.yang.plan.overlay import find_trail
-from gitops_ctl.devices.yang.plan.ownership import NodePath
+from gitops_ctl.devices.yang.plan.differences import list_differences
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
+from gitops_ctl.devices.yang.plan.overlay import find_node, find_trail, is_below
+from gitops_ctl.devices.yang.plan.ownership import NodePath, list_removable_paths
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+
+
+class DeclaredPaths(NamedTuple):
+    """The changed nodes of a device that are as Git declares them, and those that the next write would set or remove."""
+
+    in_sync: Collection[NodePath] = ()
+    planned: Collection[NodePath] = ()
+
+
+def find_declared(paths: Collection[NodePath], plan: ConfigPlan, profile: DeviceProfile) -> DeclaredPaths:
+    """Judge the changed nodes `paths` by a plan for the read that shows them."""
+    edited = {difference.ids for difference in list_differences(plan.edit)}
+    planned = {path for path in paths if is_below(path, edited)}
+
+    gone = {path for path in paths if find_node(plan.observed, path, plan.desired.mask) is None}
+    foreign = set(paths) - gone if plan.held else ()
+    undeclared = set(list_undeclared(paths, plan.desired, profile, (), foreign))
+
+    # What has left Git would be removed by a write, if the device still had it.
+    dropped = set(list_removable_paths(plan.previous_ownership)) & undeclared & gone
+    # What was sent and never came back is reported as unverified.
+    dropped |= {path for form in plan.ownership.forms for path in form.sent}
+    in_sync = {path for path in paths if path not in undeclared or (path in gone and is_below(path, dropped))}
+    return DeclaredPaths(in_sync - planned, planned)
 
 
 def list_undeclared(

@@ -6,22 +6,16 @@ while the device is exactly as the change left it.
 """
 
 import hmac
-import os
-import zlib
 from pathlib import Path
-from typing import Final
 
 import msgspec
-from cryptography.exceptions import InvalidTag
-from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.worker.decision import is_settled
 from gitops_ctl.devices.config.worker.model import WriteRecord
-
-_NONCE_BYTES: Final = 12
+from gitops_ctl.devices.config.worker.sealed_files import read_sealed, write_sealed
 
 
 class UndoRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -57,18 +51,14 @@ class UndoFiles:
 
     def write(self, name: str, record: UndoRecord, *, uid: str, key: bytes) -> None:
         """Store the record. If it is lost or cut short, the change cannot be undone, and status then says so."""
-        nonce = os.urandom(_NONCE_BYTES)
-        data = zlib.compress(msgspec.json.encode(record))
         with log_and_suppress(OSError, action="store the undo record", device=name):
-            self._directory.mkdir(mode=0o700, exist_ok=True)
-            (self._directory / name).write_bytes(nonce + _build_cipher(key).encrypt(nonce, data, uid.encode()))
+            write_sealed(self._directory / name, msgspec.json.encode(record), key=_derive_key(key), owner=uid)
 
     def read(self, name: str, generation: int, *, uid: str, key: bytes) -> UndoRecord | None:
         """Return the record of this generation, or None if there is none that can be read."""
-        with log_and_suppress(OSError, ValueError, InvalidTag, action="read the undo record", device=name):
-            sealed = (self._directory / name).read_bytes()
-            data = _build_cipher(key).decrypt(sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:], uid.encode())
-            record = msgspec.json.decode(zlib.decompress(data), type=UndoRecord)
+        with log_and_suppress(OSError, ValueError, action="read the undo record", device=name):
+            data = read_sealed(self._directory / name, key=_derive_key(key), owner=uid)
+            record = msgspec.json.decode(data, type=UndoRecord)
             return record if record.write.generation == generation else None
         return None
 
@@ -77,8 +67,8 @@ class UndoFiles:
             (self._directory / name).unlink(missing_ok=True)
 
 
-def _build_cipher(mask_key: bytes) -> AESGCM:
-    return AESGCM(hmac.digest(mask_key, b"undo record", "sha256"))
+def _derive_key(mask_key: bytes) -> bytes:
+    return hmac.digest(mask_key, b"undo record", "sha256")
 
 
 def is_undo_due(status: IOSXEConfigStatus, generation: int) -> bool:

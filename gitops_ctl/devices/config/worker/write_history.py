@@ -15,7 +15,7 @@ from gitops_ctl.devices.drivers.model import Payload
 
 
 class WriteHistory:
-    """The history of a device during one write, and the transaction's `ReadObserver`. Without a recorder it is off."""
+    """The history of a device during one write. Without a recorder it is off."""
 
     def __init__(self, recorder: HistoryRecorder | None, device: DeviceAccess) -> None:
         self._recorder = recorder
@@ -31,22 +31,25 @@ class WriteHistory:
         if self._recorder is not None:
             await self._recorder.record(self._device, running)
 
+    async def read_all(self) -> RunningConfig:
+        """Return all of the device after the write, which `record_result` stores. It reads once; raises ConfigBlocked."""
+        if self._after is None:
+            self.note_start()
+            self._after = await self._device.read(self._device.driver.select_all())
+        return self._after
+
     async def read_after(self, subtree: Payload, last_read: Payload | None) -> RunningConfig | None:
-        """Read all of the device after the write, for `record_result`; raises ConfigBlocked.
+        """Return `last_read`, the transaction's last read of `subtree`, if `read_all` shows that it is current.
 
-        Returns `last_read`, the transaction's last read of `subtree`, if that turns out to be current. Returns None if
-        it does not, or if the history is off.
+        Returns None if it is not, or if nothing else needs all of the device. Raises ConfigBlocked.
         """
-        if self._recorder is None:
+        if self._recorder is None and self._after is None:
             return None
 
-        driver = self._device.driver
-        self.note_start()
-        self._after = await self._device.read(driver.select_all())
-
-        if not is_read_current(driver, last_read, subtree, whole=self._after.payload):
+        after = await self.read_all()
+        if not is_read_current(self._device.driver, last_read, subtree, whole=after.payload):
             return None
-        return replace(self._after, payload=last_read)
+        return replace(after, payload=last_read)
 
     @asynccontextmanager
     async def record_result(self, store: ConfigStore, record: WriteRecord) -> AsyncIterator[None]:

@@ -1,11 +1,11 @@
-"""Runs or recovers one configuration write: holds the device's Lease, stores each step, and records the outcome."""
+"""Runs or recovers one configuration write: holds the Lease, stores each step, saves, and records the outcome."""
 
 import asyncio
 import base64
 import math
 import zlib
 from collections.abc import AsyncIterator, Callable, Iterable
-from contextlib import aclosing, asynccontextmanager
+from contextlib import asynccontextmanager
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -16,7 +16,6 @@ import msgspec
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.api.names import REQUEST_NOT_COMPARED, REQUEST_WITHOUT_RETRY, RETRY_FOR_SECRET
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.netconf.exchanges import listen_to_exchanges
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
@@ -41,7 +40,6 @@ from gitops_ctl.devices.config.worker.model import (
 )
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
-from gitops_ctl.devices.config.worker.other_users import OtherUsers
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard
@@ -49,20 +47,22 @@ from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
 from gitops_ctl.devices.config.worker.step_records import GroupReader, find_last_step
 from gitops_ctl.devices.config.worker.step_store import StepStore
 from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.events import TransactionEvents
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
+    GroupMember,
     PreparedChange,
-    ReadObserver,
     RunningConfig,
     TransactionOptions,
     TransactionOutcome,
     TransactionResult,
+    TransactionStep,
     decode_attempt,
     encode_attempt,
 )
 from gitops_ctl.devices.config.worker.transaction.run import compute_extension_s, recover_transaction, run_transaction
-from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
+from gitops_ctl.devices.config.worker.transaction.state import TransactionContext, await_callback
 from gitops_ctl.devices.config.worker.transcript_keeper import TranscriptKeeper
 from gitops_ctl.devices.config.worker.undo import UndoRecord, is_undo_due
 from gitops_ctl.devices.config.worker.value_names import locate_refusal
@@ -72,8 +72,6 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import (
     fetch_write_step,
 )
-from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
-from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
@@ -82,7 +80,7 @@ _FAILED_IN_RUNNING: Final = (TransactionResult.ROLLED_BACK, TransactionResult.FA
 _VERIFYING: Final = Readiness("Verifying", ConfigReason.VERIFYING, "reading the device again after the write")
 
 
-class DeviceWriter:
+class DeviceWriter(TransactionEvents):
     """Writes or undoes one configuration change on a device, or recovers an interrupted write, and updates status.
 
     `write`, `undo` and `recover` return the seconds until the object must be reconciled again. They raise ConfigBlocked
@@ -108,14 +106,15 @@ class DeviceWriter:
         self._device = device
         self._record = record
         self._saves = saves
-        self._others = OtherUsers(device, saves.recorder)
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
         self._lease = WriteLease(store, device, duration_s=record.confirm_timeout_s + LEASE_MARGIN_S)
         self._steps = StepStore(store, self._lease, record, self._worker.clock)
+        self._attempt: Attempt | None = None
         self._started_s = 0.0
         self._mask_key = mask_key
         self._secrets = secrets
+        self._group = GroupReader(self._worker.client, store.key.namespace, record)
         self._transcripts = TranscriptKeeper(store, device, record)
         self.postponed_check: NetworkCheck | None = None
         self.last_read: Payload | None = None
@@ -125,15 +124,13 @@ class DeviceWriter:
         planner: ConfigPlanner,
         published: PublishedPlan,
         planned: DeviceComparison,
-        history: ReadObserver | None,
         *,
         is_permitted: Callable[[], bool] | None = None,
     ) -> float:
         """Write a plan to the device, record the outcome, and return the seconds until the next reconcile.
 
         `planned` is the comparison that `published`, the plan in the status, came from. It is made again under the
-        device's lock. `history` gets the configuration from before the write. `is_permitted` replaces the check of the
-        grant for a write that is not the published plan.
+        device's lock. `is_permitted` replaces the check of the grant for a write that is not the published plan.
 
         Raises:
             PlanOutdated: that gives another plan, or the grant no longer covers it. Nothing was written.
@@ -153,12 +150,11 @@ class DeviceWriter:
             self._require_window(compute_extension_s(guard.enforced, guard.read_s))
             await self._lease.hold()
 
-            # Lock, plan again, write, prove, confirm and save.
-            context = replace(self._build_context(), planned_from=planned.observation, history=history)
+            # Lock, plan again, write, prove and confirm.
+            context = replace(self._build_context(), planned_from=planned.observation)
             prepare = partial(self._plan_under_lock, planner, planned, guard)
             async with self._watch_transaction():
                 outcome = await run_transaction(context, prepare)
-        await self._report_transaction(outcome)
 
         ownership = None
         if outcome.result is TransactionResult.APPLIED:
@@ -177,7 +173,7 @@ class DeviceWriter:
             pointer=self._locate_failure(planner, planned, outcome),
             checked=guard.enforced.result if guard.enforced else None,
         )
-        return await self._record_outcome(finished)
+        return await self._finish(finished)
 
     async def _plan_under_lock(
         self,
@@ -195,26 +191,68 @@ class DeviceWriter:
         self._steps.pending_ownership = self._locked.pending_ownership
         guard.record_gaps()  # a recovery would not know them
 
+        self._saves.require_savable(comparison, self._record.trigger)
+        await self._saves.expect_write(self._locked.steps.build_trees, comparison.cli)
+
         change = replace(self._locked.change, may_cut_access=partial(self._may_cut_access, comparison))
-        if not running.mode.has_candidate:  # a candidate shows the result before running has it
-            planned_digest = await asyncio.to_thread(self._locked.steps.digest_result, self._mask_key)
-            change = replace(change, planned_digest=planned_digest)
         return replace(change, check=guard.enforced, check_read_s=guard.read_s)
 
-    async def _may_save(self, session: ConfigSession, whole: Payload | None) -> bool:
-        self._others.forget_earlier()
-        if self._locked is None:  # an undo; a write has given this read to the history already
-            release = await session.read_release(whole)
-            await self._saves.refresh_history(RunningConfig(session.mode, whole, session.platform, release))
+    # The events of the transaction
 
-        may_save = await self._saves.may_save(session, whole)
-        if self._locked is not None:
-            self._saves.note_removals(self._locked.steps.list_removed())
-        return may_save
+    def note_read_start(self) -> None:
+        self._saves.history.note_start()
 
-    async def _listen_for_others(self) -> None:
-        if self._record.write_startup and self._store.get_profile().dialect.has_startup:
-            await self._others.listen()
+    async def note_locked_read(self, session: ConfigSession, whole: Payload | None) -> None:
+        # The edit may erase a change by hand, and the worker may die right after it.
+        release = self._store.status.device_release or ""
+        await await_callback(self._saves.history.keep(RunningConfig(session.mode, whole, session.platform, release)))
+        await self._saves.note_locked_read(session, whole)
+
+    async def store_step(self, attempt: Attempt) -> None:
+        self._attempt = attempt
+        await self._steps.store_step(attempt)
+        if attempt.step in (TransactionStep.COMMITTING, TransactionStep.SENDING_CLI):
+            await self._saves.note_write_start()
+
+    def note_line(self, line: str) -> None:
+        self._transcripts.transcript.add_note(line)
+
+    def list_secrets(self) -> Iterable[str]:
+        return self._secrets
+
+    async def read_group(self) -> list[GroupMember]:
+        return await self._group.read()
+
+    # The end of a write, an undo and a recovery
+
+    async def _finish(self, write: FinishedWrite) -> float:
+        """Save an applied write if that is due, record its outcome, and return the seconds until the next reconcile."""
+        outcome = write.outcome
+        is_checked = outcome.reason is not TransactionReason.NETWORK_UNCHECKED
+        has_failed_save = False
+        if outcome.result is TransactionResult.APPLIED and is_checked and self._record.write_startup:
+            try:
+                async with self._watch_transaction():
+                    write = replace(write, is_saved=await self._saves.save(write.ownership))
+            except ConfigBlocked as error:
+                write = await self._note_failed_save(write, error.readiness)
+                has_failed_save = write.result == "Applied"
+
+        await self._report_transaction(write.outcome)
+        return await self._record_outcome(write, has_failed_save=has_failed_save)
+
+    async def _note_failed_save(self, write: FinishedWrite, cause: Readiness) -> FinishedWrite:
+        """Return the write with the failure in its outcome. A device that is gone keeps its turn, as in any step."""
+        outcome = write.outcome
+        if cause.reason != TransactionReason.SAVE_FAILED and self._attempt is not None:
+            async with self._watch_transaction():
+                recovered = await recover_transaction(self._build_context(), self._attempt)
+            if recovered.result is not TransactionResult.APPLIED:
+                return replace(write, outcome=recovered, ownership=None)
+
+        reason = TransactionReason.SAVE_FAILED if outcome.reason is TransactionReason.APPLIED else outcome.reason
+        message = f"{outcome.message}; it is not saved and would be lost in a reload: {cause.message}"
+        return replace(write, outcome=replace(outcome, reason=reason, message=message))
 
     async def _settle_applied(
         self, planner: ConfigPlanner, outcome: TransactionOutcome, earlier: IOSXEConfigStatus
@@ -292,8 +330,8 @@ class DeviceWriter:
             if not observation.mode.has_rollback_timer and not read_opt_in(store.status.grant, store.generation):
                 raise UndoImpossible("the device offers no confirmed commit, and no longer has allowUnconfirmedWrites")
             guard.record_gaps()
-            change = await asyncio.to_thread(steps.prepare, observation.payload)
-            return replace(change, planned_digest=undone.before_digest)
+            await self._saves.expect_write(partial(steps.build_trees, observation.payload))
+            return await asyncio.to_thread(steps.prepare, observation.payload)
 
         self._steps.is_permitted = lambda: is_undo_due(store.status, store.generation)
         await self._device.verify_chassis()
@@ -305,9 +343,8 @@ class DeviceWriter:
             context = self._build_context()
             async with self._watch_transaction():
                 outcome = await run_transaction(context, prepare)
-        await self._report_transaction(outcome)
 
-        return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
+        return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
     def _require_window(self, check_s: int) -> None:
         """Raise ConfigBlocked if the maintenance window closes before the rollback timer, plus `check_s`, would end.
@@ -335,22 +372,15 @@ class DeviceWriter:
             # No timer is running any more. Leave the Lease alone for as long as the device is unreachable.
             await self._require_device_back()
         await self._lease.hold()
-        attempt = await self._fetch_last_step()
-        if not attempt.rest_digest and self._saves.recorder is not None:
-            # A record of 0.6.0 covers only the written sections, so the next comparison asks the history.
-            attempt = msgspec.structs.replace(attempt, skips_save=True)
-            if self._saves.planner is not None:  # nor does it say what the write removes
-                with self._store.suppress(GitopsError, action="find what the write removes"):
-                    self._saves.note_removals(await self._saves.planner.list_dropped())
+        attempt = self._attempt = await self._fetch_last_step()
 
         context = self._build_context()
         async with self._watch_transaction():
             outcome = await recover_transaction(context, attempt, is_applied)
-        await self._report_transaction(outcome)
         if outcome.result in (TransactionResult.APPLIED, *_FAILED_IN_RUNNING):
             request_samples_of_all_links(self._device)
 
-        return await self._record_outcome(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
+        return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
     async def _require_device_back(self) -> None:
         """Raise ConfigBlocked if the device does not answer. The record then no longer says that it is locked.
@@ -377,42 +407,27 @@ class DeviceWriter:
     def _has_digest(self, digest: str, payload: Payload | None) -> bool:
         return self._device.driver.compute_digest(payload, self._mask_key) == digest
 
-    def _digest_content(self, payload: Payload | None) -> str:
-        tree = self._device.driver.parse(payload, SecretMask(self._mask_key), self._store.get_profile())
-        return digest_tree(tree, self._mask_key)
-
     def _build_context(self) -> TransactionContext:
         """Build the transaction's context. It is not kept, because that cycle would keep the YANG trees in memory."""
         device = self._device
         record = self._record
-        read_group = None
-        if record.group:
-            read_group = GroupReader(self._worker.client, self._store.key.namespace, record).read
-
         return TransactionContext(
             driver=device.driver,
             client=device.deps.netconf,
             keeper=device.keeper,
             endpoint=device.endpoint,
             filter=device.driver.decode(zlib.decompress(base64.b64decode(record.filter))),
-            record=self._steps.store_step,
+            events=self,
             clock=self._worker.clock,
             digest_key=self._mask_key,
             # `permits_plan` checks the opt-in, on the grant as it is when the first step is stored.
             options=TransactionOptions(
                 confirm_timeout_s=record.confirm_timeout_s,
-                write_startup=record.write_startup,
                 allow_without_timer=True,
                 # What looks like drift may be the device's own form, shown only since its last sync.
                 force_sync=record.trigger == "Drift" and any(record.counts.values()),
+                is_in_group=bool(record.group),
             ),
-            list_secrets=lambda: self._secrets,
-            on_note=self._transcripts.transcript.add_note,
-            read_group=read_group,
-            may_save=self._may_save,
-            listen_for_others=self._listen_for_others,
-            is_changed_by_other=self._others.is_heard,
-            digest_content=self._digest_content,
         )
 
     @asynccontextmanager
@@ -420,15 +435,14 @@ class DeviceWriter:
         """Renew the Lease and collect the transcript during the block. An error before the first step frees the Lease."""
         clock = self._worker.clock
         before = self._store.status
-        self._started_s = clock.boot_s()
+        self._started_s = self._started_s or clock.boot_s()
 
         renewal = asyncio.create_task(self._lease.keep_renewed())
         self._device.context.written_until_s = math.inf
         try:
             try:
                 with listen_to_exchanges(self._transcripts.transcript.add_exchange):
-                    async with aclosing(self._others):
-                        yield
+                    yield
             finally:
                 renewal.cancel()
                 self._device.context.written_until_s = clock.boot_s()
@@ -444,7 +458,7 @@ class DeviceWriter:
         self._device.deps.observe_write(self._record.trigger, outcome.result.value, took_s)
         await self._transcripts.keep(outcome, key=self._mask_key, secrets=self._secrets)
 
-    async def _record_outcome(self, write: FinishedWrite) -> float:
+    async def _record_outcome(self, write: FinishedWrite, *, has_failed_save: bool) -> float:
         """Release the Lease unless the outcome is pending, record that, and return the seconds until the next reconcile.
 
         The Lease is released before the status is written. A worker that dies in between recovers the attempt again. In
@@ -462,19 +476,16 @@ class DeviceWriter:
             await self._steps.store_outcome(self._steps.build_status(outcome.attempt, readiness), outcome)
             return max(1.0, ((outcome.check_at or now) - now).total_seconds())
 
-        await self._saves.note_outcome(outcome)
         await self._lease.release()
         status = self._build_final_status(write, now)
 
         # The caller stores a success together with its next read of the device.
-        is_save_due = self._record.write_startup and not outcome.is_save_skipped
-        is_unsaved = write.result == "Applied" and is_save_due and not outcome.saved
-        if write.result == "Applied" and not is_unsaved and store.stored_attempt:
+        if write.result == "Applied" and not has_failed_save and store.stored_attempt:
             store.defer(status)
             return 0.0
 
         await self._steps.store_outcome(status, outcome)
-        if write.result == "Blocked" or is_unsaved or status.attempt:
+        if write.result == "Blocked" or has_failed_save or status.attempt:
             raise ConfigBlocked(outcome.reason.value, outcome.message)
         return 0.0
 
@@ -485,8 +496,7 @@ class DeviceWriter:
         status = record_write(store.status, write, to_seconds(store.spec.drift_detect_interval), now)
         update = {"last_handled_reconcile_at": self._answer_request(write, status)}
 
-        # A save that failed is tried again through `status.unsaved`, which does not hold up later changes.
-        if outcome.attempt is not None and outcome.result is not TransactionResult.APPLIED:
+        if outcome.attempt is not None:
             transaction = encode_attempt(outcome.attempt)
             is_locked = (outcome.result, outcome.reason) == (TransactionResult.FAILED, TransactionReason.LOCK_HELD)
             record = msgspec.structs.replace(

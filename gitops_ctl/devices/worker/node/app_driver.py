@@ -38,6 +38,10 @@ from gitops_ctl.kube.write_holds import fetch_hold
 
 log = structlog.get_logger(__name__)
 
+_WITHOUT_SAVE: Final = {
+    AppStep.CONFIGURE: AppStep.CONFIGURE_WITHOUT_SAVE,
+    AppStep.UNCONFIGURE: AppStep.UNCONFIGURE_WITHOUT_SAVE,
+}
 _SAVING: Final = AppWait(AppProblem("StepInProgress", "waiting for the configuration to be saved"), is_in_flight=True)
 
 
@@ -153,10 +157,10 @@ class AppRunner:
         """
         await self._lease.hold_for_step(workload, step)
         if step is AppStep.SAVE:  # its record is the step that made it necessary
-            await self._supply.send(step, workload)
-            return workload
+            return await self._save(workload)
         was_running = workload.record is not None and workload.record.is_start
-        record = StepRecord(step, AppStepOutcome.SENT, self._client.clock.wall())
+        saved_digest = await self._supply.digest_saved() if step in _WITHOUT_SAVE else ""
+        record = StepRecord(step, AppStepOutcome.SENT, self._client.clock.wall(), saved_digest)
         claimed = replace(
             workload, record=record, restarts=workload.restarts + (was_running and not workload.is_ending)
         )
@@ -178,3 +182,13 @@ class AppRunner:
         else:
             return claimed
         return await report_state(self._client, replace(claimed, record=record), state)
+
+    async def _save(self, workload: AppWorkload) -> AppWorkload:
+        """Save the edit of the workload's record. If someone else has changed the device since, record that it is not."""
+        record = workload.record
+        assert record is not None
+        if await self._supply.save(record.message):
+            return workload
+
+        record = replace(record, step=_WITHOUT_SAVE[record.step], message="")
+        return await report_state(self._client, replace(workload, record=record), _SAVING.problem)

@@ -11,9 +11,11 @@ from gitops_ctl.core.errors import Forbidden, GitopsError
 from gitops_ctl.core.json_fields import get_str_map, get_strings
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.access.credentials import SshEndpoint, select_ssh_port
-from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSession, UnusableResponse
+from gitops_ctl.devices.access.netconf.kept_session import OpenSession
 from gitops_ctl.devices.access.outcome import CallOutcome, CallRejected
 from gitops_ctl.devices.access.shell import ShellFactory
+from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.apps.inputs import SECRET, InputSource, list_sources, resolve_inputs
 from gitops_ctl.devices.apps.model import (
     CONFIG_ERROR,
@@ -25,12 +27,15 @@ from gitops_ctl.devices.apps.model import (
     PackageSource,
     PodInputs,
 )
+from gitops_ctl.devices.drivers.base import CONFIG
+from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import APPS, STATE, require_capability
 from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.device_context import DeviceWorkerDependencies
 from gitops_ctl.devices.worker.node.app_packages import PackageDownloads
 from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.devices.worker.startup import read_flag, save_if_ours
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP
 
@@ -64,6 +69,7 @@ class AppSupply:
         self.driver = device.driver
         self.session = session
         self._hosting = get_object(device.spec, "appHosting")
+        self._endpoint = endpoint
         self._port = select_ssh_port(device.annotations, endpoint)
         # No server has port 0, so an invalid annotation sends nothing to a port that nobody named.
         self._shell = transport.open_shell(replace(endpoint, port=self._port or 0))
@@ -113,6 +119,33 @@ class AppSupply:
             return CallRejected("timeout", f"not finished within {workload.timeout_s} s")
         except GitopsError as error:
             return CallRejected(error.reason, error.message)
+
+    async def digest_saved(self) -> str:
+        """Return the digest of the device's configuration apart from its applications, or "" unless that is saved."""
+        driver = require_capability(self.driver, CONFIG)
+        async with driver.connect(OpenSession(self.session), self._endpoint) as session:
+            whole = await session.read("running", driver.select_all())
+            return self._digest(whole) if (await read_flag(session)).value.saved else ""
+
+    async def save(self, saved_digest: str) -> bool:
+        """Save, unless the configuration has changed since `digest_saved`. Return False if it has.
+
+        A save that the device refuses is only logged: its flag then asks for another.
+        """
+        driver = require_capability(self.driver, CONFIG)
+
+        async def is_unchanged(whole: Payload | None) -> bool:
+            return self._digest(whole) == saved_digest
+
+        with log_and_suppress(NetconfRefused, UnusableResponse, action="save to startup", device=self._endpoint.name):
+            async with driver.connect(OpenSession(self.session), self._endpoint) as session:
+                return await save_if_ours(session, driver, is_unchanged, device=self._endpoint.name)
+        return True
+
+    def _digest(self, whole: Payload | None) -> str:
+        # It is stored on the Pod. The key keeps the Pod's readers from trying out a weak secret in the configuration.
+        key = "".join(self._endpoint.login.secrets).encode()
+        return require_capability(self.driver, CONFIG).compute_digest(whole, key)
 
     async def _stage(self, source: PackageSource) -> AppProblem | None:
         if not source.url.startswith(get_strings(self._hosting, "packageSources")):

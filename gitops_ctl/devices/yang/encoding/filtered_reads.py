@@ -1,6 +1,4 @@
-"""Relates a read of the whole configuration to a filtered one: whether that is still current, and what it leaves out."""
-
-from copy import deepcopy
+"""Tells from a read of the whole configuration whether an earlier, filtered one is still current."""
 
 from lxml import etree
 
@@ -30,21 +28,6 @@ def matches_filtered_read(
         if not is_same:
             return False
     return True
-
-
-def drop_selected(whole: etree._Element, subtree: etree._Element) -> etree._Element:
-    """Return a copy of `whole` without what the filter `subtree` selects, and without the containers left empty."""
-    rest = etree.Element(whole.tag)
-    if not len(subtree):
-        return rest
-
-    for child in whole:
-        selector = subtree.find(child.tag)
-        if selector is None:
-            rest.append(deepcopy(child))
-        elif len(below := drop_selected(child, selector)):
-            rest.append(below)
-    return rest
 
 
 def _has_same_bytes(one: etree._Element, other: etree._Element) -> bool:

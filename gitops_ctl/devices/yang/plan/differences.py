@@ -80,17 +80,6 @@ def list_differences(edit: EditNode, trail: Trail = ()) -> Iterator[DifferingNod
             yield DifferingNode(child_trail, child)
 
 
-def list_removed_paths(edit: EditNode, path: NodePath = ()) -> Iterator[NodePath]:
-    """Yield the uppermost nodes that an edit removes or displaces."""
-    for child in edit.children:
-        child_path = (*path, child.node.node_id)
-        yield from ((*path, node.node_id) for node in child.displaced)
-        if child.operation == "remove":
-            yield child_path
-        else:
-            yield from list_removed_paths(child, child_path)
-
-
 def _is_one_difference(edit: EditNode, node: ConfigNode) -> bool:
     """Return True for a removal, a leaf, a command or a missing entry. Their children are not listed one by one."""
     if edit.operation == "remove" or node.schema.kind == "leaf" or node.schema.rules.is_command:

@@ -1,6 +1,6 @@
 """Finds configuration nodes by storable paths, and edits a tree copy-on-write, leaving the original unchanged."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from copy import copy
 from typing import Final, TypeAlias
 
@@ -83,6 +83,11 @@ def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode 
     """Return the node of the tree `root` at a stored path, or None. `mask` matches keys that are fingerprints."""
     trail = (root, *find_trail(root, path, mask))
     return trail[-1] if len(trail) > len(path) else None
+
+
+def is_below(path: NodePath, others: Container[NodePath]) -> bool:
+    """Return True if a path is one of `others`, or leads through one."""
+    return any(path[: depth + 1] in others for depth in range(len(path)))
 
 
 def find_trail_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:

@@ -1,35 +1,53 @@
-"""Digests a configuration tree, so that the planned result of an edit can be compared with a later read."""
+"""Digests each node of a configuration tree, so that a later read tells which of them have changed."""
 
-import hashlib
-import hmac
+from collections.abc import Iterator
+from hashlib import blake2b
 
-import msgspec
-
+from gitops_ctl.devices.yang.encoding.tree import parse_stored
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
+from gitops_ctl.devices.yang.plan.overlay import UnmappedNode, list_unmapped
+from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.schema import NodeId
 from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode
 from gitops_ctl.devices.yang.values import normalize_value
 
 
-def digest_tree(root: ConfigNode, key: bytes) -> str:
-    """Return an HMAC of all that a tree holds, also its secrets. The order of entries counts where it has an effect."""
-    content = msgspec.json.encode(_describe(root), order="deterministic")
-    return hmac.new(key, content, hashlib.sha256).hexdigest()[:32]
+def digest_nodes(root: ConfigNode, unlike: ConfigNode | None = None) -> dict[NodePath, bytes]:
+    """Return a digest of each entry, flag and value other than a default. Secrets count, and the digests have no key.
+
+    The order of entries counts where it has an effect. What is below a node that `unlike` shares is left out.
+    """
+    return dict(_list_digests(root, unlike, ()))
 
 
-def _describe(node: ConfigNode) -> tuple[object, ...]:
-    schema = node.schema
-    value = normalize_value(schema, node.value) if schema.kind == "leaf" and schema.has_value else ""
-    number = node.number if node.keys and schema.rules.is_numbered else 0
-    children = sorted(filter(_is_shown, node.children.values()), key=_get_position)
-    return node.node_id, number, value, node.unmapped or {}, [*map(_describe, node.stored)], [*map(_describe, children)]
+def digest_text(text: str) -> bytes:
+    """Return the digest that a leaf with this value has."""
+    return blake2b(text.encode(errors="replace"), digest_size=8).digest()
 
 
-def _is_shown(node: ConfigNode) -> bool:
-    if not node.exists or isinstance(node, AssumedNode):
-        return False
-    return node.schema.kind != "container" or bool(node.unmapped) or any(map(_is_shown, node.children.values()))
+def _list_digests(parent: ConfigNode, unlike: ConfigNode | None, above: NodePath) -> Iterator[tuple[NodePath, bytes]]:
+    last_entries: dict[str, NodeId] = {}
+    for node in (*parent.children.values(), *list_unmapped(parent)):
+        if not node.exists or isinstance(node, AssumedNode) or node.is_default:
+            continue
+
+        path = (*above, node.node_id)
+        if isinstance(node, UnmappedNode):
+            yield path, _digest_xml(node.elements)
+        elif node.keys and is_order_significant(node.schema):
+            yield path, digest_text(repr(last_entries.get(node.node_id[0])))
+            last_entries[node.node_id[0]] = node.node_id
+        elif node.schema.kind == "leaf" and node.schema.has_value:
+            yield path, digest_text(normalize_value(node.schema, node.value))
+        elif node.schema.kind != "container":
+            yield path, digest_text("")
+
+        other = unlike.children.get(node.node_id) if unlike else None
+        if other is not node and not isinstance(node, UnmappedNode) and (node.children or node.unmapped):
+            yield from _list_digests(node, other, path)
 
 
-def _get_position(node: ConfigNode) -> NodeId:
-    return node.node_id[:1] if node.keys and is_order_significant(node.schema) else node.node_id
+def _digest_xml(elements: list[bytes]) -> bytes:
+    """The bytes themselves would not do: they have the prefixes that each reply declares."""
+    nodes = (node for element in elements for node in parse_stored(element).iter())
+    return digest_text(repr([(node.tag, (node.text or "").strip(), len(node)) for node in nodes]))

@@ -93,7 +93,7 @@ def a_full_config() -> dict[str, Any]:
         "reportedLists": ["0f"],
         "undeclaredChanges": 1,
         "heldRepair": 2,
-        "byHand": {"unsaved": ["vlan 30"], "savedEntry": "7f1c", "declaredRemovals": ["52be"], "ownDigest": "90ad"},
+        "byHand": {"unsaved": ["vlan 30"], "maybeSaved": ["vlan 40"]},
         "secretValues": [{"source": "enable/secret", "applied": "1", "previous": "0", "stored": "2", "failed": "2"}],
         "unsaved": True,
         "retained": ["/native/vlan"],

@@ -10,6 +10,7 @@ from dataclasses import replace
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits, NetconfRefused
+from gitops_ctl.devices.config.worker.transaction.events import TransactionEvents
 from gitops_ctl.devices.config.worker.transaction.model import (
     PreparedChange,
     TransactionOptions,
@@ -72,6 +73,18 @@ def build_change(**fields):
     return replace(change, **fields)
 
 
+class StoredSteps(TransactionEvents):
+    def __init__(self, record, secrets=()):
+        self._record = record
+        self._secrets = secrets
+
+    async def store_step(self, attempt):
+        await self._record(attempt)
+
+    def list_secrets(self):
+        return self._secrets
+
+
 class DeviceUnderTest:
     """`server` has `read` and `edit`, which bypass the client under test."""
 
@@ -103,17 +116,16 @@ class DeviceUnderTest:
         self.records.append(attempt)
         self.stored = encode_attempt(attempt)
 
-    def build_context(self, **fields):
+    def build_context(self, *, record=None, secrets=(SECRET,), **fields):
         context = TransactionContext(
             driver=CONFIG_DRIVER,
             client=self.client,
             endpoint=self.endpoint,
             filter=vlans(),
-            record=self.record,
+            events=StoredSteps(record or self.record, secrets),
             clock=self.clock,
             digest_key=b"key",
             options=self.options,
-            list_secrets=lambda: (SECRET,),
         )
         return replace(context, **fields)
 

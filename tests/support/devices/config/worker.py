@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import json
+import shutil
 from collections.abc import Callable
 from functools import cache, partial
 from pathlib import Path
@@ -260,6 +261,11 @@ class ConfigRig:
         await self.stop_other_workers()
         with contextlib.suppress(asyncio.CancelledError):
             await self._task
+
+    def lose_history(self):
+        """Call it while the worker is stopped."""
+        shutil.rmtree(self.history.path, ignore_errors=True)
+        self.history = HistoryRepository(self.history.path)
 
     async def restart(self, *, after_s=0.0):
         await self.stop()

@@ -3,7 +3,7 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.yang.encoding.filtered_reads import drop_selected, matches_filtered_read
+from gitops_ctl.devices.yang.encoding.filtered_reads import matches_filtered_read
 
 SUBTREE = etree.fromstring("<native><hostname/><banner/><ip><acl/><route/></ip><ntp><server/></ntp></native>")
 FILTERED = "<native><hostname>a</hostname><ip><acl>1</acl><acl>2</acl></ip></native>"
@@ -45,9 +45,3 @@ def test_the_same_bytes_count_only_if_their_prefix_means_the_same(declaration, i
     whole = etree.fromstring(reply.format(declaration))
     filtered = etree.fromstring(reply.format("urn:example:one"))
     assert matches_filtered_read(whole, filtered, SUBTREE) is is_current
-
-
-def test_what_a_filter_leaves_out_has_no_container_that_only_a_write_fills():
-    whole = etree.fromstring("<native><cdp/><hostname>a</hostname><ip><acl/><ssh/></ip><ntp><server/></ntp></native>")
-    assert etree.tostring(drop_selected(whole, SUBTREE)) == b"<native><cdp/><ip><ssh/></ip></native>"
-    assert etree.tostring(drop_selected(whole, etree.Element("native"))) == b"<native/>"

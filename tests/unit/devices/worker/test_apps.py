@@ -232,6 +232,25 @@ def test_unsaved_changes_of_someone_else_are_not_saved(hosting):
     hosting(scenario, startupConfig="<saved/>")
 
 
+def test_a_trial_between_the_edit_of_a_pod_and_its_save_is_not_saved(hosting):
+    async def scenario(host):
+        # The lost reply leaves time between the two.
+        host.switch.fault("drop-after", on="edit-config")
+        startup = host.switch.read()["startupConfig"]
+        await host.create()
+        for _ in range(2000):
+            if host.switch.read()["unsavedApps"]:
+                break
+            await host.sleep(0.05)
+        assert host.switch.read()["unsavedApps"]
+        host.set(runningConfig=startup.replace("</hostname>", "-trial</hostname>"))
+
+        await host.reach("Running")
+        assert host.switch.read()["startupConfig"] == startup
+
+    hosting(scenario)
+
+
 def test_an_application_that_stops_is_started_again(hosting):
     async def scenario(host):
         await host.start()

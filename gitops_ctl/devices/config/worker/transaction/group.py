@@ -16,7 +16,7 @@ from gitops_ctl.devices.config.worker.transaction.state import TransactionState,
 
 JOIN_TIMEOUT_S: Final = 60
 _POLL_S: Final = 2.0
-_CONFIRMED: Final = (TransactionStep.CONFIRMING, TransactionStep.SENDING_CLI, TransactionStep.SAVING)
+_CONFIRMED: Final = (TransactionStep.CONFIRMING, TransactionStep.SENDING_CLI, TransactionStep.CONFIRMED)
 
 
 async def reach_stage(state: TransactionState, stage: GroupStage) -> str:
@@ -36,13 +36,12 @@ async def await_members(state: TransactionState) -> str:
     """
     clock = state.context.clock
     is_joining = state.attempt.group_stage is GroupStage.READY
-    assert state.context.read_group is not None
     end_s = state.compute_confirm_by_s()
     if is_joining:
         end_s = clock.boot_s() + JOIN_TIMEOUT_S
 
     while True:
-        members = await await_callback(state.context.read_group())
+        members = await await_callback(state.context.events.read_group())
         behind = [member for member in members if not _has_reached(state, member)]
         if not behind:
             break

@@ -22,7 +22,8 @@ class TransactionStep(StrEnum):
     CONFIRMING = "Confirming"
     ROLLING_BACK = "RollingBack"
     SENDING_CLI = "SendingCli"
-    SAVING = "Saving"
+    CONFIRMED = "Saving"
+    """The change is permanent and its CLI blocks are sent. The stored name says what the caller does next."""
 
 
 class GroupStage(IntEnum):
@@ -41,7 +42,7 @@ class TransactionResult(StrEnum):
     UNCHANGED = "Unchanged"
     """`prepare` asked for no write."""
     APPLIED = "Applied"
-    """Running has the edit. A reason other than `Applied` names a check, a CLI block or a save that did not succeed."""
+    """Running has the edit. A reason other than `Applied` names a check or a CLI block that did not succeed."""
     BLOCKED = "Blocked"
     """Running is as before, and the change is not at fault: try again.
 
@@ -74,12 +75,8 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     """Keyed digest of the filtered running configuration before the edit."""
     after_digest: str = ""
     """The same of the edited candidate, and later of running with the edit."""
-    rest_digest: str = ""
-    """Keyed digest of what the filter leaves out of running, before the edit. With `after_digest` it covers all of it."""
-    planned_digest: str = ""
-    """That of the `PreparedChange`. It stands in for `after_digest` if the edit was not read back."""
     cause: TransactionReason | None = None
-    """Why the change is being rolled back, or which CLI failure preceded the save."""
+    """Why the change is being rolled back, or which CLI block failed."""
     detail: str = ""
     cli_sent: tuple[str, ...] = ()
     cli_current: str = ""
@@ -90,8 +87,6 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     group_stage: GroupStage = GroupStage.NONE
     needs_sync: bool = False
     """Only a read after a device sync tells whether the device has the change, or has taken it back."""
-    skips_save: bool = False
-    """The device has unsaved changes of someone else, or may have, so it is not saved, whatever the options say."""
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
@@ -103,14 +98,12 @@ class AttemptChanges(TypedDict, total=False):
     deadline: datetime
     session_id: int
     after_digest: str
-    rest_digest: str
     cause: TransactionReason | None
     detail: str
     cli_sent: tuple[str, ...]
     cli_current: str
     unchecked: bool
     group_stage: GroupStage
-    skips_save: bool
 
 
 class GroupMember(NamedTuple):
@@ -214,25 +207,16 @@ class ChangeCheck(Protocol):
         """
 
 
-class ReadObserver(Protocol):
-    """Takes a read of the whole running configuration that was made for another purpose."""
-
-    def note_start(self) -> None:
-        """Note that the request is about to be sent."""
-
-    async def keep(self, running: RunningConfig) -> None: ...
-
-
 @dataclass(frozen=True, slots=True)
 class PreparedChange:
-    """The change to write. With neither an edit nor CLI blocks, the transaction only saves."""
+    """The change to write. With neither an edit nor CLI blocks, the transaction only locks and reads."""
 
     edit: Payload | None = field(repr=False)
     is_applied: AppliedCheck
     build_reverse: Callable[[Payload | None, Payload | None], Payload | None] | None = None
     """Returns the edit from the second configuration back to the first, if they differ. It is called in a thread."""
     cli: tuple[OutgoingCliBlock, ...] = ()
-    """Sent in order after the edit is confirmed and before the save."""
+    """Sent in order after the edit is confirmed."""
     steps: ChangeSteps | None = None
     """Without it, the change is one edit that must come back as it was sent."""
     check: ChangeCheck | None = None
@@ -245,8 +229,6 @@ class PreparedChange:
     """The device may drop a part of the edit, while its datastore shows it until the next device sync."""
     is_undone_in_stages: bool = False
     """The device cannot take the edit back at once, so a rollback first reverses its stages one by one."""
-    planned_digest: str = ""
-    """Keyed digest of the filtered running configuration as the edit is to leave it: of the read, or of its content."""
 
 
 Prepare = Callable[[RunningConfig], Awaitable[PreparedChange | None]]
@@ -260,11 +242,12 @@ class TransactionOptions:
     confirm_timeout_s: int = 120
     margin_s: float = 30.0
     """No confirm is sent this close to the end of the timer, and a rollback may be this late."""
-    write_startup: bool = True
     allow_without_timer: bool = False
     """Opt-in to write an edit in the modes without a rollback timer."""
     force_sync: bool = False
     """Make the device synchronize after the write, to see a form that it would otherwise show only much later."""
+    is_in_group: bool = False
+    """The change waits at each stage for the others of `TransactionEvents.read_group`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -282,9 +265,6 @@ class TransactionOutcome:
     """When to recover, or when a blocked transaction is worth another try."""
     running: Payload | None = field(default=None, repr=False)
     """With `Applied`: the filtered running configuration after the change."""
-    saved: bool = False
-    is_save_skipped: bool = False
-    """It was not tried, because of `Attempt.skips_save`."""
     running_locked: bool = True
     """False if the device refused the lock on running without naming a holder, and the write went on without it."""
     error_paths: tuple[str, ...] = ()

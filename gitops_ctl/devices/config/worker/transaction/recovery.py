@@ -1,9 +1,8 @@
 """Finishes a configuration transaction that was interrupted: reads the device in a new session, and then decides.
 
-An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel, a discard and a save may be.
+An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel and a discard may be.
 """
 
-from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
@@ -29,8 +28,8 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     discard_own_changes,
     find_lock_holder,
     list_uncommitted,
+    report_applied,
     report_restored,
-    save_and_report,
     sync_before_verifying,
     sync_datastore,
 )
@@ -44,7 +43,7 @@ _LOGIN_SLACK_S: Final = 30.0
 
 
 async def recover_attempt(state: TransactionState) -> TransactionOutcome:
-    """Finish an interrupted transaction: read the device, then confirm, cancel or save as its record requires.
+    """Finish an interrupted transaction: read the device, then confirm or cancel as its record requires.
 
     If the result is not known yet, the outcome keeps the record and says when to call again.
     """
@@ -61,17 +60,14 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
         try:
             async with state.connect() as session:
                 is_connected = True
-                if state.attempt.step in (TransactionStep.SENDING_CLI, TransactionStep.SAVING):
-                    return await _resume_save(state, session)
+                if state.attempt.step in (TransactionStep.SENDING_CLI, TransactionStep.CONFIRMED):
+                    return await _resume_confirmed(state, session)
                 settled = await _settle(state, session)
                 is_confirmed = isinstance(settled, DatastoreSnapshot)
                 await session.unlock()
                 if isinstance(settled, TransactionOutcome):
-                    settled = await _verify_restored(state, session, settled)
-
-            if isinstance(settled, TransactionOutcome):
-                return settled
-            return await _save_settled(state, settled)
+                    return await _verify_restored(state, session, settled)
+                return await _verify_applied(state, session, settled)
         except GitopsError as error:
             if is_confirmed or not _is_urgent(state) or not await retries.wait(error):
                 return _report_unreadable(state, error, latest_deadline, is_connected=is_connected)
@@ -99,31 +95,21 @@ async def _verify_restored(
     return outcome if state.is_old(running) else await _report_not_restored(state, running)
 
 
-async def _save_settled(state: TransactionState, running: DatastoreSnapshot) -> TransactionOutcome:
-    """Log in anew, save a change that turned out to be permanent to startup, and return the outcome.
-
-    A new session is used because the save needs one that has held no lock.
-    """
+async def _verify_applied(
+    state: TransactionState, session: ConfigSession, running: DatastoreSnapshot
+) -> TransactionOutcome:
+    """Return the outcome of a change that turned out to be permanent, unless a device sync shows that it lacks a part."""
     state.update(cause=None, detail="")
-    retries = state.plan_retries("log in to save")
-    while True:
-        try:
-            async with state.connect() as session:
-                if state.attempt.needs_sync:
-                    await sync_before_verifying(state, session)
-                    running = await state.read(session)
-                    if not await state.is_new(running):
-                        return _report_unverifiable(state)  # the next plan sends what the device has ignored
-                await state.listen_for_others()
-                await _skip_save_if_changed(state, session)
-                return await save_and_report(state, session, running)
-        except GitopsError as error:
-            if not await retries.wait(error):
-                raise
+    if state.attempt.needs_sync:
+        await sync_before_verifying(state, session)
+        running = await state.read(session)
+        if not await state.is_new(running):
+            return _report_unverifiable(state)  # the next plan sends what the device has ignored
+    return await report_applied(state, running)
 
 
-async def _resume_save(state: TransactionState, session: ConfigSession) -> TransactionOutcome:
-    """Finish an attempt that was interrupted after its confirm, during the CLI blocks or the save."""
+async def _resume_confirmed(state: TransactionState, session: ConfigSession) -> TransactionOutcome:
+    """Finish an attempt that was interrupted after its confirm, during or after the CLI blocks."""
     if state.attempt.cli_current and state.attempt.cause is None:
         detail = f"CLI block {state.attempt.cli_current} got no reply and may be in effect; it is not sent again"
         state.update(cause=TransactionReason.CLI_UNKNOWN, detail=detail)
@@ -134,34 +120,16 @@ async def _resume_save(state: TransactionState, session: ConfigSession) -> Trans
     running = await state.read(session)
     if state.is_old(running) and not await state.is_new(running):
         if state.attempt.cause is None:
-            state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost before it was saved")
+            state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost after its confirm")
         return report_restored(state)
-    await state.listen_for_others()
-    await _skip_save_if_changed(state, session)
-    return await save_and_report(state, session, running)
-
-
-async def _skip_save_if_changed(state: TransactionState, session: ConfigSession) -> None:
-    """Leave the save out, unless all of running is exactly as the write has left it, or was to leave it.
-
-    The device was not locked during the interruption, so someone may have begun a trial. The next comparison tells that
-    from a form of the device's own, and makes up for the save.
-    """
-    attempt = state.attempt
-    if state.context.may_save is None or not state.options.write_startup or attempt.skips_save:
-        return
-
-    rest_digest = await state.digest_rest(await state.read_all(session))
-    running = await state.read(session)
-    is_untouched = attempt.rest_digest in ("", rest_digest) and await state.is_exactly_new(running)
-    state.update(skips_save=not is_untouched)
+    return await report_applied(state, running)
 
 
 async def _settle(state: TransactionState, session: ConfigSession) -> TransactionOutcome | DatastoreSnapshot:
     """Lock and read the device, and end the interrupted transaction according to what it has.
 
-    Return the running configuration if it has the change permanently, so that only the save is left. Otherwise return
-    the outcome, which may ask for another call.
+    Return the running configuration if it has the change permanently. Otherwise return the outcome, which may ask for
+    another call.
     """
     has_candidate = session.mode.has_candidate
     step_age_s = state.compute_overdue_s() + state.timer_s
@@ -269,7 +237,6 @@ async def _confirm_if_safe(
             problem = await await_members(state)
 
     if may_confirm and not problem:
-        await _skip_save_if_changed(state, session)  # before `after_digest` takes in what others have changed
         digest = running.digest if state.is_comparable else ""
         deadline = state.compute_deadline()
         return await confirm_commit(state, session, after_digest=digest, deadline=deadline, session_id=session.id)
@@ -338,7 +305,7 @@ async def _settle_without_timer(
 ) -> TransactionOutcome | DatastoreSnapshot:
     """End an interrupted transaction on a device without a rollback timer, by what `running` has. Nothing is sent.
 
-    Returns `running` if the change is complete and may be saved, and otherwise the outcome.
+    Returns `running` if the change is complete and checked, and otherwise the outcome.
     """
     if state.is_old(running):
         return report_restored(state)
@@ -350,11 +317,9 @@ async def _settle_without_timer(
             return running
         if not is_undone:
             message = "the check of the network was interrupted; the device has the change, and has not saved it"
-            outcome = state.build_outcome(
+            return state.build_outcome(
                 TransactionResult.APPLIED, TransactionReason.NETWORK_UNCHECKED, message, running=running.payload
             )
-            await _skip_save_if_changed(state, session)
-            return replace(outcome, is_save_skipped=state.attempt.skips_save)
 
     if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
         # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.

@@ -1,4 +1,4 @@
-"""One configuration transaction on one device: lock, write, prove, confirm and save.
+"""One configuration transaction on one device: lock, write, prove and confirm.
 
 Three things can go wrong with a write: it cuts off the access to the device, a reply is lost, or the worker dies between
 two requests. The steps of `_Transaction.apply_change` make each of them end in the old or the new configuration:
@@ -8,8 +8,7 @@ two requests. The steps of `_Transaction.apply_change` make each of them end in 
    written only with an opt-in, and the session that is still open takes the change back.
 3. Log in again and read the change back. The first session proves nothing: it survives a change of passwords or ACLs.
 4. Wait out the timers of the device's neighbors, and check that it has lost none. In a `group`, wait for the others.
-5. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then. It is left
-   out if it would keep someone else's unsaved changes.
+5. Confirm, and send the CLI blocks. Startup is not touched, so a reload is still a way back.
 
 An `Attempt` is stored before each request that changes the device. After an interruption it tells which request may have
 been sent, and its digests tell the old configuration from the new one. `recovery` then reads the device and decides,
@@ -23,9 +22,9 @@ device as a killed process would.
 """
 
 from contextlib import AsyncExitStack
-from dataclasses import replace
 from datetime import datetime
 from functools import partial
+from secrets import token_hex
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.errors import GitopsError, TransientError
@@ -62,9 +61,10 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     await_sync,
     confirm_commit,
     lock_device,
+    record_confirmed,
+    report_applied,
     report_restored,
     require_clean_candidate,
-    save_and_report,
     sync_before_verifying,
 )
 from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession, is_read_current
@@ -81,7 +81,7 @@ _MISSING_TIMER: Final = {
 
 
 class _LockedRead(NamedTuple):
-    """Running before the change: the transaction's part, all of it if that was read too, and the time of one read."""
+    """Running before the change: the transaction's part, all of it, and the time of one read."""
 
     filtered: DatastoreSnapshot
     whole: Payload | None
@@ -202,7 +202,7 @@ def _report_failed_session(state: TransactionState, error: GitopsError) -> Trans
 
 
 class _Transaction:
-    """Locks, writes, verifies, confirms and saves one change, from the session that holds the device's locks.
+    """Locks, writes, verifies and confirms one change, from the session that holds the device's locks.
 
     A method that returns None instead of an outcome leaves the rest to a recovery in a new session.
     """
@@ -223,17 +223,14 @@ class _Transaction:
 
         # 1. Lock, read, and let the caller plan from that read.
         await lock_device(state, self._session)
-        if not state.running_locked:
-            await state.listen_for_others()
         before = await self._read_under_lock()
         change = await self._plan_change(prepare, before.filtered)
         self._begin_attempt(change, before)
-        await self._decide_save(before)
 
-        if change.edit is None:  # only CLI blocks or a save
+        if change.edit is None:  # CLI blocks at most
             state.update(after_digest=before.filtered.digest)
             await self._unlock(change)
-            return await self._send_cli_and_save(change, before.filtered)
+            return await self._finish(change, before.filtered)
 
         sender = await self._prepare_for_edit(change, before)
         sent_at = state.context.clock.wall()
@@ -254,7 +251,7 @@ class _Transaction:
                 # 4. Check that the device has lost no neighbor, and wait for the others of a group.
                 await self._check_network_and_group(change, proof)
 
-                # 5. Confirm, see that the device keeps the change, send the CLI blocks, and save.
+                # 5. Confirm, see that the device keeps the change, and send the CLI blocks.
                 if not await self._confirm(sender, proof):
                     return None
                 await self._unlock(change)
@@ -262,7 +259,7 @@ class _Transaction:
                 edit = await self._prepare_resend(sender, change, proof, running)
 
             state.update(after_digest=running.digest)
-            return await self._send_cli_and_save(change, running)
+            return await self._finish(change, running)
         except ChangeFailed as failure:
             outcome = await self._roll_back(sender, failure)
             if outcome is not None:
@@ -273,36 +270,23 @@ class _Transaction:
             raise
 
     async def _read_under_lock(self) -> _LockedRead:
-        """Read running. If the caller has read its part before, one whole read serves the plan and the history."""
+        """Read all of running for the caller, and the transaction's part unless the caller's earlier read is current."""
         state = self._state
         context = state.context
-        earlier = context.planned_from
-        whole = None
 
-        if earlier is not None:
-            whole, took_s = await self._read_all_for_history(earlier)
-            if is_read_current(state.driver, earlier.payload, context.filter, whole=whole):
-                return _LockedRead(await state.take_snapshot(earlier.payload), whole, took_s)
+        context.events.note_read_start()
+        started_s = context.clock.boot_s()
+        whole = await state.read_all(self._session)
+        took_s = context.clock.boot_s() - started_s
+        await context.events.note_locked_read(self._session, whole)
+
+        earlier = context.planned_from
+        if earlier is not None and is_read_current(state.driver, earlier.payload, context.filter, whole=whole):
+            return _LockedRead(await state.take_snapshot(earlier.payload), whole, took_s)
 
         started_s = context.clock.boot_s()
         filtered = await state.read(self._session)
         return _LockedRead(filtered, whole, context.clock.boot_s() - started_s)
-
-    async def _read_all_for_history(self, earlier: RunningConfig) -> tuple[Payload | None, float]:
-        """Return all of running and the seconds that it took. The history gets it, with the release of `earlier`."""
-        clock = self._state.context.clock
-        history = self._state.context.history
-        if history is not None:
-            history.note_start()
-
-        started_s = clock.boot_s()
-        whole = await self._state.read_all(self._session)
-        took_s = clock.boot_s() - started_s
-
-        # The edit may erase a change by hand, and the worker may die right after it.
-        if history is not None:
-            await await_callback(history.keep(replace(earlier, payload=whole)))
-        return whole, took_s
 
     async def _plan_change(self, prepare: Prepare, before: DatastoreSnapshot) -> PreparedChange:
         """Return the caller's change. End the transaction if there is none, or if the driver cannot send it."""
@@ -326,7 +310,7 @@ class _Transaction:
 
         persist_id = ""
         if self._mode is TransactionMode.CONFIRMED_COMMIT:
-            persist_id = state.context.new_persist_id()
+            persist_id = token_hex()
 
         state.is_applied = change.is_applied
         state.before_payload = before.filtered.payload
@@ -340,39 +324,26 @@ class _Transaction:
                 running_locked=state.running_locked,
                 filter_digest=state.filter_digest,
                 before_digest=before.filtered.digest,
-                planned_digest=change.planned_digest,
                 check_s=compute_extension_s(change.check, before.took_s + change.check_read_s),
                 needs_sync=change.needs_sync,
             )
         )
-
-    async def _decide_save(self, before: _LockedRead) -> None:
-        state = self._state
-        if state.context.may_save is None:
-            return
-
-        whole = await state.read_all(self._session) if before.whole is None else before.whole
-        may_save = await state.context.may_save(self._session, whole)
-        state.update(skips_save=not may_save, rest_digest=await state.digest_rest(whole))
 
     async def _prepare_for_edit(self, change: PreparedChange, before: _LockedRead) -> EditSender:
         """Return the sender of the edit, once the mode is allowed, the candidate is clean and the group is ready."""
         state = self._state
         self._require_writable_mode()
 
-        whole = before.whole
-        if whole is None:
-            whole = await state.read_all(self._session)
         if self._mode.has_candidate:
-            await require_clean_candidate(state, self._session, whole)
+            await require_clean_candidate(state, self._session, before.whole)
 
-        if state.context.read_group is not None:
+        if state.options.is_in_group:
             async with state.keep_alive(self._session):
                 problem = await reach_stage(state, GroupStage.READY)
             if problem:
                 raise self._build_blocked(TransactionReason.GROUP_INCOMPLETE, f"{problem}; running is unchanged")
 
-        return EditSender(state, self._session, change, whole)
+        return EditSender(state, self._session, change, before.whole)
 
     def _require_writable_mode(self) -> None:
         """End the transaction if the device cannot be written, or has no timer and no opt-in."""
@@ -468,7 +439,7 @@ class _Transaction:
         try:
             await sender.lock_again()
         except DeviceBusy as busy:
-            message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
+            message = f"the device dropped a part of the change, which is sent again: {busy}"
             raise self._build_blocked(busy.reason, message) from None
         return verdict.resend
 
@@ -531,25 +502,16 @@ class _Transaction:
             turns.excuse_rejections(sent_at.timestamp())
 
     async def _unlock(self, change: PreparedChange) -> None:
-        """Release the device's locks. If only the save to startup is left, first store that as the next step."""
-        if self._state.options.write_startup and not change.cli:
-            # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
-            await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
-        await self._state.listen_for_others()
+        if not change.cli:
+            await record_confirmed(self._state)
         await self._session.unlock()
 
-    async def _send_cli_and_save(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:
-        """Send the change's CLI blocks, save to startup if that is wanted, and return the outcome.
-
-        After CLI blocks, the save uses a new login, so that commands that cut off access are not saved.
-        """
-        await self._send_cli(change)
-
-        # Commands that cut the device off must not be saved: a reload then brings it back.
-        session = self._prover.session
-        if session is None or change.cli:
-            session = await self._prover.log_in()
-        return await save_and_report(self._state, session, running)
+    async def _finish(self, change: PreparedChange, running: DatastoreSnapshot) -> TransactionOutcome:
+        """Send the change's CLI blocks, and return the outcome."""
+        if change.cli:
+            await self._send_cli(change)
+            await self._prover.log_in()  # commands that cut the device off do not count as applied
+        return await report_applied(self._state, running)
 
     async def _send_cli(self, change: PreparedChange) -> None:
         """Send the CLI blocks in order, each after its record. Stop at the first that the device refuses."""

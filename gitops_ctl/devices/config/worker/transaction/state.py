@@ -1,12 +1,11 @@
 """The device that a transaction runs on, and the state that its first run and its recovery share."""
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import partial
-from secrets import token_hex
 from typing import Final, Unpack
 
 import msgspec
@@ -22,12 +21,11 @@ from gitops_ctl.devices.access.netconf.reply import UnusableResponse
 from gitops_ctl.devices.access.suppression import describe_cause
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.short_work import run_by_size
+from gitops_ctl.devices.config.worker.transaction.events import TransactionEvents
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
     AttemptChanges,
-    GroupMember,
-    ReadObserver,
     RunningConfig,
     TransactionOptions,
     TransactionOutcome,
@@ -35,7 +33,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.retries import Retries
-from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession, ReadSplitter
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, KeepaliveSession
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
@@ -60,33 +58,15 @@ class TransactionContext:
     endpoint: SshEndpoint
     filter: Payload
     """Covers everything the edit touches."""
-    record: Callable[[Attempt], Awaitable[None]]
-    """Stores the record durably before the step is sent. If it raises, no step but a rollback is sent."""
+    events: TransactionEvents
     clock: Clock
     digest_key: bytes = field(repr=False)
     """Keys the digests in the record, so that they reveal no weak secret. Must survive a restart."""
     options: TransactionOptions = field(default_factory=TransactionOptions)
-    list_secrets: Callable[[], Iterable[str]] = tuple
-    """Returns the values to redact from the device's error text."""
-    new_persist_id: Callable[[], str] = token_hex
     keeper: SessionKeeper | None = None
     """Shares the sessions of a first run with the reads before and after it. A recovery always logs in."""
-    read_group: Callable[[], Awaitable[list[GroupMember]]] | None = None
-    """Returns the other members, if the change is one of a group."""
-    on_note: Callable[[str], None] = lambda _line: None
-    """Gets each line that the transaction logs."""
     planned_from: RunningConfig | None = None
     """An earlier read with `filter`. It is not repeated if the whole read under the lock shows that it is current."""
-    history: ReadObserver | None = None
-    """With `planned_from`: gets that whole read before anything is written."""
-    may_save: Callable[[ConfigSession, Payload | None], Awaitable[bool]] | None = None
-    """Is asked under the lock, before the edit, with all of running. A GitopsError counts as the session's."""
-    listen_for_others: Callable[[], Awaitable[None]] | None = None
-    """Is called before others can change the device unseen. It may log in, so it waits for the proof if it can."""
-    is_changed_by_other: Callable[[], bool] = bool
-    """Returns True if the device has named another user for a change that `may_save` has not seen."""
-    digest_content: Callable[[Payload | None], str] | None = None
-    """Digests a filtered read for a comparison with `planned_digest`. It is called in a thread."""
 
 
 class CallbackError(Exception):
@@ -192,7 +172,7 @@ class TransactionState:
     async def record(self, step: TransactionStep, **changes: Unpack[AttemptChanges]) -> None:
         """Store the record of a step before it is sent."""
         self.update(step=step, **changes)
-        await await_callback(self.context.record(self.attempt))
+        await await_callback(self.context.events.store_step(self.attempt))
         self.is_recorded = True
 
         fields = {"step": step.value}
@@ -203,7 +183,7 @@ class TransactionState:
     def note(self, event: str, **fields: str) -> None:
         """Log a line about this transaction. The fields must be free of secrets."""
         log.info(event, device=self.context.endpoint.name, **fields)
-        self.context.on_note(f"{event}: {'; '.join(fields.values())}" if fields else event)
+        self.context.events.note_line(f"{event}: {'; '.join(fields.values())}" if fields else event)
 
     def note_suppressed(self, action: str, error: Exception) -> None:
         self.note("error suppressed", action=action, cause=describe_cause(error))
@@ -276,10 +256,6 @@ class TransactionState:
                 with self.suppress(NetconfRefused, UnusableResponse, action="keep the session alive"):
                     await session.send_keepalive()
 
-    async def listen_for_others(self) -> None:
-        if self.context.listen_for_others is not None:
-            await self.context.listen_for_others()
-
     async def read(self, session: ConfigSession, source: Datastore = "running") -> DatastoreSnapshot:
         """Read the part of a datastore that the transaction's filter selects."""
         return await self.take_snapshot(await self._read(session, source, self.context.filter))
@@ -292,14 +268,6 @@ class TransactionState:
             compute_digest = partial(self.driver.compute_digest, payload, self.context.digest_key)
             self._digests[reply] = await run_by_size(compute_digest, len(encoded))
         return DatastoreSnapshot(payload, self._digests[reply], len(encoded))
-
-    async def digest_rest(self, whole: Payload | None) -> str:
-        """Return the digest of what the filter leaves out of a whole read; "" if the driver cannot tell."""
-        driver = self.driver
-        if whole is None or not isinstance(driver, ReadSplitter):
-            return ""
-        rest = await asyncio.to_thread(driver.drop_selected, whole, self.context.filter)
-        return await asyncio.to_thread(self.driver.compute_digest, rest, self.context.digest_key)
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
         """Read all configuration in the driver's models, not only the transaction's part."""
@@ -355,15 +323,6 @@ class TransactionState:
         # The check cannot compare secrets, so it would take the old state for the result of a rotation.
         return not self.is_old(snapshot) and await self.check_applied(snapshot)
 
-    async def is_exactly_new(self, snapshot: DatastoreSnapshot) -> bool:
-        """Return True if a read shows the change and no other: it is as it was read back, or as it was planned."""
-        attempt = self.attempt
-        if snapshot.digest in (attempt.after_digest, attempt.planned_digest):
-            return True
-        if not attempt.planned_digest or self.context.digest_content is None:
-            return False
-        return await run_callback(partial(self.context.digest_content, snapshot.payload)) == attempt.planned_digest
-
     async def check_applied(self, snapshot: DatastoreSnapshot) -> bool:
         if self.is_applied is None:
             return False
@@ -403,4 +362,4 @@ class TransactionState:
         return replace(outcome, attempt=self.attempt, check_at=self.context.clock.wall() + timedelta(seconds=wait_s))
 
     def _list_secrets(self) -> tuple[str, ...]:
-        return (*self.context.list_secrets(), self._attempt.persist_id if self._attempt else "")
+        return (*self.context.events.list_secrets(), self._attempt.persist_id if self._attempt else "")

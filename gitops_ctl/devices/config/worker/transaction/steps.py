@@ -1,4 +1,4 @@
-"""Single steps of a transaction and of its recovery: lock, wait, confirm, cancel and save."""
+"""Single steps of a transaction and of its recovery: lock, wait, confirm and cancel."""
 
 import asyncio
 from dataclasses import replace
@@ -160,50 +160,21 @@ async def confirm_commit(state: TransactionState, session: ConfigSession, **chan
     return True
 
 
-async def save_and_report(
-    state: TransactionState, session: ConfigSession, running: DatastoreSnapshot
-) -> TransactionOutcome:
-    """Save to startup if the options ask for it, and return the outcome of an applied change.
+async def record_confirmed(state: TransactionState) -> None:
+    """Store that only reads are left. From then on, a recovery need not wait for the timer."""
+    if state.attempt.step is not TransactionStep.CONFIRMED:
+        await state.record(TransactionStep.CONFIRMED, deadline=state.compute_deadline())
 
-    `session` must never have held a lock.
-    """
+
+async def report_applied(state: TransactionState, running: DatastoreSnapshot) -> TransactionOutcome:
+    """Store the last step, and return the outcome of a change that is permanent."""
+    await record_confirmed(state)
+
     reason = state.attempt.cause or TransactionReason.APPLIED
     message = state.attempt.detail or "the change is applied and read back"
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
-
-    try:
-        is_saved = await _save(state, session)
-    except NetconfRefused as refusal:
-        message += f"; it is not saved and would be lost in a reload: {refusal.message}"
-        reason = state.attempt.cause or TransactionReason.SAVE_FAILED
-        outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
-        # A device that never saves must not block later changes.
-        if state.compute_overdue_s() >= 0:
-            return outcome
-        return state.keep_attempt(outcome)
-
-    outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
-    return replace(outcome, saved=is_saved, is_save_skipped=state.attempt.skips_save)
-
-
-async def _save(state: TransactionState, session: ConfigSession) -> bool:
-    """Save to startup and return True, unless that is not wanted or could keep a trial. Raises NetconfRefused."""
-    if not state.options.write_startup or state.attempt.skips_save:
-        return False
-    if state.attempt.step is not TransactionStep.SAVING:
-        await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
-
-    # A device that is busy may be taking in what someone has just typed, so this is asked before each try.
-    async def save_unless_changed() -> bool:
-        if state.context.is_changed_by_other():
-            state.note("leaving out the save", cause="another user has changed the device during the write")
-            state.update(skips_save=True)
-            return False
-        await session.save_config()
-        return True
-
-    return await state.wait_while_busy(save_unless_changed)
+    return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
 
 
 class DeviceBusy(Exception):

@@ -38,7 +38,6 @@ from gitops_ctl.devices.drivers.iosxe.apps.files import get_package_path, get_st
 from gitops_ctl.devices.drivers.iosxe.apps.options import PROBE_PASSED
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS, LeafReader, parse_apps
-from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.devices.model.apps import AppNetwork
 
 log = structlog.get_logger(__name__)
@@ -79,9 +78,7 @@ def _may_have_secrets(workload: AppWorkload) -> bool:
 
 async def _send(session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
     try:
-        if step is AppStep.SAVE:
-            await IosXeSession(session).save_config()
-        elif step in CONFIGURING | UNCONFIGURING:
+        if step in CONFIGURING | UNCONFIGURING:
             await _edit(NetconfEditor(session), build_request(step, workload))
         elif step is AppStep.DELETE_FILES:
             await _delete_leftovers(session, workload.name)

@@ -34,6 +34,7 @@ from gitops_ctl.devices.drivers.iosxe.config.sequenced.notes import (
     describe_list_writes,
     describe_moves,
 )
+from gitops_ctl.devices.drivers.iosxe.config.side_effects import SIDE_EFFECTS
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import list_stopped_vlans
@@ -58,7 +59,7 @@ from gitops_ctl.devices.yang.data.references import describe_deleted_in_use
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail
-from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect, StoppedVlans
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_types import SecretSetting, list_secret_trails
@@ -95,6 +96,9 @@ class _IosXeDialect(Dialect):
 
     def describe_steps(self, plan: ConfigPlan) -> Iterator[str]:
         return describe_list_writes(plan.edit)
+
+    def is_side_effect(self, path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:
+        return any(rule(path, written, running) for rule in SIDE_EFFECTS)
 
     def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         return [(trail, "interfaces") for trail in list_unmanaged_addresses(plan)]

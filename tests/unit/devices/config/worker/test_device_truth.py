@@ -258,7 +258,8 @@ MISLEADING = {
 def test_what_may_be_another_setting_is_not_taken_for_a_form(tmp_path, add_behavior, inline, rewrite, left):
     async def scenario(rig):
         assert find_condition(await commit(rig, inline)).reason == "ValueUnverified"
-        assert ((await commit(rig, {}))["phase"], set(rig.read_vlans())) == ("InSync", left)
+        reason = "UnsavedChangeByHand" if left else "InSync"  # an entry that is no form is not ours to save
+        assert (find_condition(await commit(rig, {})).reason, set(rig.read_vlans())) == (reason, left)
 
     add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)

@@ -168,8 +168,7 @@ def test_a_subscription_that_is_lost_before_a_good_read_is_tried_once_more(tmp_p
         rig.set_vlan(99, "heard", user="tester")
         await rig.clock.sleep(3)
         assert list_entries(rig)[-1].origin.users == users
-        for_the_save = 0 if users else 1
-        assert rig.switch.requests.count("create-subscription") == 2 + for_the_save
+        assert rig.switch.requests.count("create-subscription") == 2
 
     run(tmp_path, scenario)
 

@@ -80,9 +80,8 @@ def test_a_write_shares_the_login_of_its_plan_and_is_proved_by_a_new_one(tmp_pat
         await rig.declare(build_vlans(10))
         await rig.wait_for_reason("InSync")
         sent = [point.removeprefix("before ") for point in rig.points if point.startswith("before ")]
-        write = ["connect", "get", "get", "edit-config", "commit", "connect", "commit"]
-        save = ["connect", "create-subscription", "save-config"]
-        assert [name for name in sent if name in (*write, *save)][:10] == [*write, *save]
+        write = ["connect", "get", "get", "get", "edit-config", "commit", "connect", "commit", "save-config"]
+        assert [name for name in sent if name in write][:9] == write
 
     run_with_worker(tmp_path, scenario)
 

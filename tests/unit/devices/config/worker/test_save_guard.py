@@ -6,7 +6,6 @@ from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.devices.config.explain.progress import assess_progress
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.worker.recorder import POLL_S
-from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import KEPT_SECRET
@@ -33,6 +32,17 @@ subscribed_or_not = pytest.mark.parametrize("sessions", [1, 0], ids=["subscribed
 def type_by_hand(rig, *lines):
     rig.saves_by_hand = False
     enter_commands(rig.switch, lines, user="colleague")
+
+
+def type_at(rig, point, *lines):
+    """Type once, when the worker next reaches this point."""
+
+    def on_point(reached):
+        if reached == point:
+            rig.on_point = lambda _point: None
+            type_by_hand(rig, *lines)
+
+    rig.on_point = on_point
 
 
 def list_saved(rig):
@@ -248,7 +258,8 @@ def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_pa
         await rig.declare(build_vlans(10, 20))
         assert (await compare(rig), 20 in rig.read_vlans(), list_saved(rig)) == (HELD, True, {10})
         assert "trial" in rig.read_xml()
-        assert all("(by colleague)" in name for name in (await rig.read_status())["byHand"]["unsaved"])
+        (name,) = (await rig.read_status())["byHand"]["unsaved"]
+        assert name.endswith("(by colleague)") == bool(sessions)
 
         type_by_hand(rig, "no vlan 99", "no snmp-server location")
         await rig.clock.sleep(0 if sessions else POLL_S)
@@ -257,10 +268,8 @@ def test_a_trial_that_begins_between_the_unlock_and_the_save_is_not_saved(tmp_pa
     run_with_worker(tmp_path, scenario, history_sessions=sessions)
 
 
-@pytest.mark.parametrize("has_interleave", [True, False])
-def test_without_a_history_a_trial_before_the_save_is_not_saved(tmp_path, has_interleave):
+def test_without_a_history_a_trial_before_the_save_is_not_saved(tmp_path):
     async def scenario(rig):
-        rig.switch.offers_interleave = has_interleave
         await start(rig)
         type_once_unlocked(rig, *TRIAL)
         await rig.declare(build_vlans(10, 20))
@@ -268,17 +277,7 @@ def test_without_a_history_a_trial_before_the_save_is_not_saved(tmp_path, has_in
 
         type_by_hand(rig, "no vlan 99", "write memory")
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
-
-    run_with_worker(tmp_path, scenario)
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize("kind", ["refuse", "drop-before"])
-def test_a_switch_that_allows_no_subscription_is_saved(tmp_path, kind):
-    async def scenario(rig):
-        rig.switch.inject(Fault(kind, "create-subscription"))
-        await start(rig)
-        assert ("create-subscription" in rig.switch.requests, list_saved(rig)) == (True, {10})
+        assert "create-subscription" not in rig.switch.requests
 
     run_with_worker(tmp_path, scenario)
 
@@ -459,12 +458,7 @@ def test_an_undo_does_not_save_a_trial_that_begins_before_its_lock(tmp_path, ses
         await write(rig, build_vlans(10, 20), commit="b" * 40)
         await rig.clock.sleep(5)
 
-        def type_once(reached):
-            if reached == "before lock":
-                rig.on_point = lambda _point: None
-                type_by_hand(rig, "snmp-server location trial")
-
-        rig.on_point = type_once
+        type_at(rig, "before lock", "snmp-server location trial")
         assert (await undo(rig))["undo"]["result"] == "Undone"
         await compare(rig)
         assert (set(rig.read_vlans()), list_saved(rig)) == ({10}, {10, 20})
@@ -474,52 +468,19 @@ def test_an_undo_does_not_save_a_trial_that_begins_before_its_lock(tmp_path, ses
 
 @pytest.mark.ci
 @subscribed_or_not
-def test_the_later_save_of_an_undo_does_not_save_a_trial_that_begins_after_its_read(tmp_path, monkeypatch, sessions):
+def test_the_later_save_of_an_undo_does_not_save_a_trial(tmp_path, sessions):
     async def scenario(rig):
         await write(rig, build_vlans(10))
         await write(rig, build_vlans(10, 20), commit="b" * 40)
         await rig.clock.sleep(5)
         rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed"))
+        type_at(rig, "after save-config", "snmp-server location trial")
 
-        find_obstacles = SaveGuard.find_obstacles
-
-        async def type_afterwards(guard, **options):
-            found = await find_obstacles(guard, **options)
-            if options.get("is_write") and "trial" not in rig.read_xml():
-                type_by_hand(rig, "snmp-server location trial")
-                await rig.clock.sleep(0.1)
-            return found
-
-        monkeypatch.setattr(SaveGuard, "find_obstacles", type_afterwards)
         await undo(rig)
         await compare(rig)
         assert ("trial" in rig.read_xml(), list_saved(rig)) == (True, {10, 20})
 
     run_with_worker(tmp_path, scenario, history_sessions=sessions)
-
-
-@pytest.mark.ci
-@pytest.mark.parametrize("job", ["undo", "recovery"])
-def test_the_subscription_for_a_save_takes_no_session_and_no_time_before_the_confirm(tmp_path, job):
-    async def scenario(rig):
-        await write(rig, build_vlans(10))
-        if job == "undo":
-            await write(rig, build_vlans(10, 20), commit="b" * 40)
-            rig.points.clear()
-            await undo(rig)
-        else:
-            rig.on_point = lambda point: rig.kill() if point == "after commit" else None
-            await rig.declare(build_vlans(10, 20))
-            await rig.clock.sleep(5)
-            rig.on_point = lambda _point: None
-            rig.points.clear()
-            await rig.restart()
-            await rig.clock.sleep(30)
-
-        steps = ["before commit", "before create-subscription", "before save-config"]
-        assert [point for point in rig.points if point in steps][-3:] == steps
-
-    run_with_worker(tmp_path, scenario)
 
 
 @pytest.mark.ci

@@ -29,8 +29,9 @@ def build_routed(**ipv4):
         (build_vlans(10, 20), build_vlans(20, 30, name="other")),
         (build_routed(), build_routed(vrf_forwarding="guests")),
         (
-            build_port(switchport={"mode": "trunk", "trunk_allowed_vlans": {"vlans": {"ids": [10, 20]}}}),
-            build_port(switchport={"mode": "access", "access_vlan": 10}),
+            build_vlans(10)
+            | build_port(switchport={"mode": "trunk", "trunk_allowed_vlans": {"vlans": {"ids": [10, 20]}}}),
+            build_vlans(10) | build_port(switchport={"mode": "access", "access_vlan": 10}),
         ),
     ],
     ids=["vlans", "vrf", "trunk"],

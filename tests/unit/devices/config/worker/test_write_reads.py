@@ -31,13 +31,13 @@ def list_new_entries(rig):
 
 @pytest.mark.quick
 @pytest.mark.parametrize(
-    ("driver", "old", "new"),
+    ("driver", "old", "new", "reads"),
     [
-        ("XE", build_vlans(10), build_vlans(10, 20)),
-        ("XR", {"hostname": "old"}, {"hostname": "new"}),
+        ("XE", build_vlans(10), build_vlans(10, 20), 9),
+        ("XR", {"hostname": "old"}, {"hostname": "new"}, 8),
     ],
 )
-def test_a_change_that_waits_for_its_grant_reads_the_configuration_eight_times(tmp_path, driver, old, new):
+def test_a_change_that_waits_for_its_grant_reads_no_more_than_it_needs(tmp_path, driver, old, new, reads):
     async def scenario(rig):
         await rig.declare(old, checks={"mode": "skip"})
         await rig.clock.sleep(30)
@@ -49,7 +49,7 @@ def test_a_change_that_waits_for_its_grant_reads_the_configuration_eight_times(t
         await rig.wait_for_reason("InSync")
         await rig.clock.sleep(30)
 
-        assert rig.points.count("before get-config") == 8
+        assert rig.points.count("before get-config") == reads
         assert list_new_entries(rig) == [("Change", (), False)]
 
     run(tmp_path, scenario, driver=driver)

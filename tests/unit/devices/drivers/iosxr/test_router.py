@@ -18,6 +18,7 @@ from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.clocks import JumpingClock
+from tests.support.devices.config.device import StoredSteps
 from tests.support.devices.config.router import (
     PEER,
     PORT,
@@ -66,7 +67,8 @@ async def apply(router, *roots, is_applied=lambda _running: True):
 
     driver = IosXrDriver(router.clock)
     equipment = {"driver": driver, "client": build_client(router), "endpoint": ENDPOINT, "clock": router.clock}
-    context = TransactionContext(**equipment, filter=CONFIG_DRIVER.select_all(), record=record, digest_key=b"key")
+    events = StoredSteps(record)
+    context = TransactionContext(**equipment, filter=CONFIG_DRIVER.select_all(), events=events, digest_key=b"key")
     return await run_transaction(context, prepare)
 
 

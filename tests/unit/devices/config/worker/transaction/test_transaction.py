@@ -52,7 +52,7 @@ def device(make_device):
 
 @pytest.mark.ci
 @pytest.mark.parametrize("mode", WRITABLE_MODES)
-async def test_each_mode_applies_and_saves_and_prepare_learns_it(make_device, mode):
+async def test_each_mode_applies_and_prepare_learns_it(make_device, mode):
     device, seen = make_device(mode), []
     device.reset()
 
@@ -62,7 +62,7 @@ async def test_each_mode_applies_and_saves_and_prepare_learns_it(make_device, mo
 
     outcome = await run_transaction(device.build_context(), prepare)
     assert (outcome.result, outcome.mode, seen) == (TransactionResult.APPLIED, mode, [(mode, OLD)])
-    assert list_vlans(device.server.read(source="startup")) == NEW
+    assert (device.list_vlans(), "save-config" in device.server.requests) == (NEW, False)
     assert not device.server.has_pending_commit()
 
 
@@ -110,7 +110,6 @@ async def test_a_change_that_cuts_the_management_path_is_undone_through_the_firs
     outcome = await cut_management(device)
     assert (outcome.result, outcome.reason) == (TransactionResult.ROLLED_BACK, TransactionReason.MANAGEMENT_LOST)
     assert device.server.is_reachable()
-    assert "save-config" not in device.server.requests
 
 
 async def test_a_change_that_also_cuts_off_the_store_of_the_records_is_undone(make_device):
@@ -299,7 +298,7 @@ async def test_recovery_without_a_candidate_recognizes_the_edit_by_the_check(mak
     device = make_device(TransactionMode.WRITABLE_RUNNING)
     await kill_at(device, "after edit-config")
     outcome = await device.recover(build_change().is_applied)
-    assert (outcome.result, outcome.saved) == (TransactionResult.APPLIED, True)
+    assert outcome.result is TransactionResult.APPLIED
 
 
 @pytest.mark.ci
@@ -311,7 +310,7 @@ async def test_an_interruption_at_any_step_leaves_the_old_or_the_new_configurati
 
 
 @pytest.mark.ci
-async def test_cli_blocks_go_out_in_order_after_the_confirm_and_before_the_save(device):
+async def test_cli_blocks_go_out_in_order_after_the_confirm(device):
     outcome = await device.apply(build_change(cli=BLOCKS))
     assert (outcome.reason, outcome.cli_sent, outcome.cli_failed) == (
         TransactionReason.APPLIED,
@@ -320,7 +319,7 @@ async def test_cli_blocks_go_out_in_order_after_the_confirm_and_before_the_save(
     )
     assert device.server.cli_blocks == [block.content for block in BLOCKS]
     writes = [request for request in device.server.requests if request in WRITES]
-    assert writes == ["edit-config", "commit", "commit", "config-ios-cli-rpc", "config-ios-cli-rpc", "save-config"]
+    assert writes == ["edit-config", "commit", "commit", "config-ios-cli-rpc", "config-ios-cli-rpc"]
 
 
 @pytest.mark.parametrize(
@@ -334,37 +333,16 @@ async def test_a_cli_block_that_fails_is_named_not_repeated_and_stops_the_rest(d
     assert list(device.server.requests).count("config-ios-cli-rpc") == 1
 
 
-async def test_cli_blocks_after_which_no_login_works_are_not_saved(device):
+async def test_cli_blocks_after_which_no_login_works_do_not_count_as_applied(device):
     device.server.inject(Fault("drop-before", on="hello", skip=1, times=-1))
     outcome = await device.apply(build_change(edit=None, cli=BLOCKS))
     assert (outcome.result, outcome.reason) == (TransactionResult.PENDING, TransactionReason.MANAGEMENT_LOST)
-    assert "save-config" not in device.server.requests
-
-
-async def test_a_refused_save_is_repeated_until_its_deadline(device):
-    device.server.inject(Fault("refuse", on="save-config", times=-1))
-    outcome = await device.apply()
-    assert (outcome.result, outcome.reason, outcome.saved) == (
-        TransactionResult.APPLIED,
-        TransactionReason.SAVE_FAILED,
-        False,
-    )
-    assert (await device.recover()).attempt.step is TransactionStep.SAVING
-    await device.advance(outcome.attempt.deadline)
-    outcome = await device.recover()
-    assert (outcome.reason, outcome.attempt) == (TransactionReason.SAVE_FAILED, None)
-
-
-async def test_without_write_startup_nothing_is_saved(device):
-    outcome = await device.apply(options=replace(device.options, write_startup=False))
-    assert (outcome.result, outcome.saved) == (TransactionResult.APPLIED, False)
-    assert list_vlans(device.server.read(source="startup")) == {}
 
 
 async def test_a_refusal_carries_the_bad_command_and_the_parser_response_without_secrets(device):
     command = f"key 7 {SECRET} amber&lt;&amp;&gt;lantern in campus-west"
     device.server.inject(Fault("refuse", on="commit", bad_command=command, parser_response="% Invalid input"))
-    outcome = await device.apply(list_secrets=lambda: (SECRET, "7"))
+    outcome = await device.apply(secrets=(SECRET, "7"))
     assert "% Invalid input" in outcome.message
     assert "key [redacted]" in outcome.message
     assert not [text for text in ("lantern", "7", "campus-west") if text in outcome.message + device.records[-1].detail]
@@ -398,7 +376,6 @@ async def test_eight_thousand_entries_are_one_edit_and_one_confirmed_commit(devi
         "edit-config",
         "commit",
         "commit",
-        "save-config",
     ]
 
 

@@ -105,7 +105,7 @@ async def check_interruption(device, mode, interruption):
         assert outcomes[-1].result in (
             [TransactionResult.APPLIED] if result == NEW else [TransactionResult.BLOCKED, TransactionResult.ROLLED_BACK]
         )
-        assert outcomes[-1].saved == (result == NEW) == ("save-config" in interruption.sent)
+        assert "save-config" not in interruption.sent
     if mode.has_rollback_timer:
         assert all(interruption.sent.count(name) <= 1 for name in ("edit-config", "commit confirmed", "commit"))
     assert logs or result == OLD
@@ -147,7 +147,7 @@ class TestTransaction:
             TransactionReason.APPLIED,
             TransactionMode.CONFIRMED_COMMIT,
         )
-        assert (outcome.saved, outcome.attempt) == (True, None)
+        assert outcome.attempt is None
         assert list_vlans(outcome.running) == device.list_vlans() == NEW
         steps = [point.removeprefix("before ") for point in trace.points if point.startswith("before ")]
         assert [step for step in steps if step != "get-config"] == [
@@ -167,13 +167,10 @@ class TestTransaction:
             "unlock",
             "unlock",
             "is-syncing",
-            "save-config",
         ]
 
     @pytest.mark.parametrize("mode", [TransactionMode.CONFIRMED_COMMIT, TransactionMode.WRITABLE_RUNNING])
-    async def test_a_change_after_which_the_login_is_rejected_is_rolled_back_at_once_and_not_saved(
-        self, make_device, mode
-    ):
+    async def test_a_change_after_which_the_login_is_rejected_is_rolled_back_at_once(self, make_device, mode):
         device = make_device(mode)
         device.reset()
         trace = Interruption(device, refuses_probe=True)
@@ -184,7 +181,6 @@ class TestTransaction:
             None,
         )
         assert device.list_vlans() == OLD
-        assert "save-config" not in trace.sent
 
     async def test_a_first_change_to_an_empty_subtree_is_rolled_back_too(self, make_device):
         device = make_device(TransactionMode.CONFIRMED_COMMIT)
@@ -196,9 +192,7 @@ class TestTransaction:
     async def test_a_refused_edit_writes_nothing_and_names_its_place(self, make_device, mode):
         device = make_device(mode)
         device.reset()
-        outcome = await device.apply(
-            build_change(edit=vlans(vlan(30, "fine"), vlan(5000))), list_secrets=lambda: ["5000"]
-        )
+        outcome = await device.apply(build_change(edit=vlans(vlan(30, "fine"), vlan(5000))), secrets=["5000"])
         assert (outcome.result, outcome.reason, outcome.attempt) == (
             TransactionResult.REJECTED,
             TransactionReason.EDIT_REFUSED,
@@ -265,8 +259,11 @@ class TestTransaction:
         device = make_device(TransactionMode.CONFIRMED_COMMIT)
         await kill_at(device, "after commit confirmed")
         outcome = await device.recover()
-        assert (outcome.result, outcome.saved) == (TransactionResult.APPLIED, True)
-        assert [record.step for record in device.records[-2:]] == [TransactionStep.CONFIRMING, TransactionStep.SAVING]
+        assert outcome.result is TransactionResult.APPLIED
+        assert [record.step for record in device.records[-2:]] == [
+            TransactionStep.CONFIRMING,
+            TransactionStep.CONFIRMED,
+        ]
 
     async def test_a_read_reports_the_mode_and_only_the_filtered_tree(self, make_device):
         device = make_device(TransactionMode.WRITABLE_RUNNING)

@@ -11,7 +11,7 @@ from gitops_ctl.devices.drivers.iosxe.config.roots import join_roots, list_roots
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.changes import diff_trees
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
-from gitops_ctl.devices.yang.plan.tree_digest import digest_tree
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
 from gitops_ctl.devices.yang.schema import YangNode, YangType
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, load_schema, render_xml
 from gitops_ctl.lab.simulators.netconf.tree import edit_tree, render_tree
@@ -165,9 +165,7 @@ def test_what_no_table_names_below_a_flag_is_listed_and_restored_after_false(ste
     assert [(change.operation, change.path) for change in plans[steps.index(False)].changes] == [("remove", full_path)]
     assert [(change.path, change.restores) for change in restore.changes] == [(full_path, True)]
     assert device.xml() == before
-    assert digest_tree(restore.edit.build_result(), b"key") == digest_tree(
-        device.observe(restore.desired, restore), b"key"
-    )
+    assert digest_nodes(restore.edit.build_result()) == digest_nodes(device.observe(restore.desired, restore))
 
 
 def test_a_setting_whose_deletion_would_not_undo_it_is_left(device):

@@ -1,0 +1,116 @@
+"""Tells by their content which differences from a baseline the worker or the device itself has made. No I/O."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+
+from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
+from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock
+from gitops_ctl.devices.yang.plan.differences import DifferingNode
+from gitops_ctl.devices.yang.plan.overlay import find_node, is_below
+from gitops_ctl.devices.yang.plan.ownership import NodePath
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes, digest_text
+from gitops_ctl.devices.yang.profile import Dialect
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, find_descendant, has_secret
+
+
+def list_changed(old: Mapping[NodePath, bytes], new: Mapping[NodePath, bytes]) -> set[NodePath]:
+    """Return the nodes that were added, changed or removed between two results of `digest_nodes`."""
+    return {path for path, _ in old.items() ^ new.items()}
+
+
+def describe_write(before: ConfigNode, after: ConfigNode, cli: Iterable[OutgoingCliBlock]) -> OwnWrite:
+    """Return the record of a write that turns the tree `before` into `after`."""
+    new = digest_nodes(after, before)
+    changed = list_changed(digest_nodes(before, after), new)
+
+    secrets = set()
+    for path in changed:
+        node = find_descendant(after, path)
+        parent = find_descendant(after, path[:-1])
+        if node is not None and parent is not None and node.schema.kind == "leaf" and has_secret(node):
+            # The type of a secret changes with its form.
+            types = (node_id for node_id in parent.schema.children if node_id in ("encryption", "type"))
+            secrets |= {path, *((*path[:-1], (name,)) for name in types)}
+    text = "\n".join(block.content for block in cli)
+    return OwnWrite({path: new.get(path) for path in changed}, frozenset(secrets), text)
+
+
+def select_own(
+    changed: Collection[NodePath],
+    nodes: Mapping[NodePath, bytes],
+    running: ConfigNode,
+    baseline: Baseline,
+    dialect: Dialect,
+) -> set[NodePath]:
+    """Return the `changed` nodes that are our value or follow from it. `nodes` are the digests of `running`."""
+    write = baseline.write or OwnWrite()
+    removed = {path for path, value in write.values.items() if value is None}
+    written_values = set(write.values.values())
+
+    def is_sent(path: NodePath) -> bool:
+        if path not in nodes:
+            return is_below(path, removed)
+        return nodes[path] == write.values.get(path) or path in write.secrets
+
+    def is_named_entry(path: NodePath) -> bool:
+        """`switchport access vlan 50` creates VLAN 50. A setting in the new entry is judged by itself."""
+        keys = path[-1][1:]
+        is_new = path in nodes and path not in (baseline.nodes or ())
+        return is_new and bool(keys) and written_values.issuperset(map(digest_text, keys))
+
+    def is_caused(path: NodePath) -> bool:
+        if path in baseline.foreign:  # it is older than the write, but the device may still have learned it
+            return dialect.is_side_effect(path, (), running)
+        if is_named_entry(path) or _is_in_cli(path, running, write.cli):
+            return True
+        return dialect.is_side_effect(path, write.values, running)
+
+    return {path for path in changed if is_sent(path) or is_caused(path)}
+
+
+def select_second_nodes(
+    changed: Collection[NodePath], accepted: Collection[NodePath], running: ConfigNode, baseline: Baseline
+) -> set[NodePath]:
+    """Return the nodes that no table names, and that only repeat an `accepted` change beside them.
+
+    IOS XE shows many commands in two nodes.
+    """
+    parents = {path[:depth] for path in accepted for depth in range(1, len(path))}
+
+    def is_repeat(path: NodePath) -> bool:
+        parent = find_descendant(running, path[:-1])
+        node = find_node(running, path, SecretMask(b""))
+        if parent is None or node is None:
+            has_lost_more = any(
+                find_descendant(running, other) is None for other in accepted if other[: len(path) - 1] == path[:-1]
+            )
+            return has_lost_more and path not in baseline.foreign
+
+        second = DifferingNode((node,))
+        known = DifferingNode((parent,))
+        return second.values <= known.values if second.values else second.names <= known.names
+
+    return {path for path in changed if path[-1][0].startswith("{") and path[:-1] in parents and is_repeat(path)}
+
+
+def _is_in_cli(path: NodePath, running: ConfigNode, text: str) -> bool:
+    """Return True if CLI blocks have the keys and the value of a node, and a word of its name. Nothing parses them."""
+    if not text:
+        return False
+
+    node = find_node(running, path, SecretMask(b""))
+    values = DifferingNode((node,)).values if node is not None and not node.children else frozenset()
+    keys = _split_words(" ".join(key for node_id in path for key in node_id[1:]))
+    words = _split_words(text)
+    if not words >= keys | _split_words(" ".join(values)):
+        return False
+
+    # A value is evidence enough for any keyword of its command. A flag or a removal has only its own name.
+    named = path if values or path[-1][1:] else path[-1:]
+    return not words.isdisjoint(_split_words(" ".join(node_id[0].rpartition("}")[2] for node_id in named)))
+
+
+def _split_words(text: str) -> set[str]:
+    """Split `Gi1/0/4` into `gi` and `1/0/4`, as a path has it."""
+    return set(re.findall(r"[^\W\d_]+|\d+(?:[./:]\d+)*", text.casefold()))

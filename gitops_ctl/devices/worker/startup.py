@@ -1,0 +1,39 @@
+"""Saves a device to startup. Nothing else in a worker sends that request, which keeps all of running for good."""
+
+from collections.abc import Awaitable, Callable
+
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.access.operational.model import DeviceReading, SavedConfiguration
+from gitops_ctl.devices.access.suppression import log_and_suppress
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession, StartupSession
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload
+
+
+class DeviceSyncing(Unavailable):
+    """The datastore lacks what was typed last, so no read can tell what a save would keep."""
+
+
+async def read_flag(session: ConfigSession) -> DeviceReading[SavedConfiguration]:
+    """Read whether the device says that it is saved. The reading is incomplete if it does not tell."""
+    if isinstance(session, StartupSession):
+        return await session.read_saved()
+    return DeviceReading(SavedConfiguration(saved=False), ("the driver cannot tell",))
+
+
+async def save_if_ours(
+    session: ConfigSession, driver: ConfigDriver, is_ours: Callable[[Payload | None], Awaitable[bool]], *, device: str
+) -> bool:
+    """Read all of running, and save if `is_ours` accepts it. Return whether it is saved; raises GitopsError.
+
+    `session` must never have held a lock, because some releases end such a session at a save. So no lock covers the
+    moment between the read and the save.
+    """
+    with log_and_suppress(NetconfRefused, action="ask whether the device syncs", device=device):
+        if await session.read_sync_state() is not DeviceSyncState.DONE:
+            raise DeviceSyncing("the device is copying command-line changes into its datastore")
+
+    if not await is_ours(await session.read("running", driver.select_all())):
+        return False
+    await session.save_config()
+    return True
