@@ -41,6 +41,7 @@ from gitops_ctl.devices.selftest.model import (
     CUT_SHOWS,
     LOGIN,
     READS,
+    SAVE,
     TABLES,
     TEXT_ONLY,
     SelftestReport,
@@ -76,6 +77,7 @@ class _Request:
     allow_unconfirmed_writes: bool
     tables: bool
     cut: bool
+    save: bool
     only: tuple[str, ...]
     backup: SavedConfiguration | None
     access: AccessOptions
@@ -88,6 +90,7 @@ class _Request:
 @click.option("--driver", default="", help="The driver of the device. Default: XE or XR, as its hello shows.")
 @click.option("--write", is_flag=True, help="Also try the transaction, on one unused loopback. It asks first.")
 @click.option("--allow-unconfirmed-writes", is_flag=True, help="Write even if the device has no rollback timer.")
+@click.option("--save", is_flag=True, help="With --write: also try a save to startup, if nothing was unsaved before.")
 @click.option("--tables", is_flag=True, help="With --write, for a lab device only: also try the mapping tables.")
 @click.option("--cut", is_flag=True, help="With --write, for a lab device only: close NETCONF until the timer ends.")
 @click.option("--only", multiple=True, metavar="KEY", help="With --tables: try this top-level key. Repeatable.")
@@ -115,9 +118,10 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
     """Try on one device what gitops-ctl assumes of it. This needs no repository and no cluster.
 
     By default it only reads. With --write, it tries the locks, the rollback timer and the worker's transaction on a
-    loopback that is shut down and has no address. It saves nothing, and ends with the configuration that it found.
+    loopback that is shut down and has no address. It ends with the configuration that it found, and saves that
+    only with --save.
 
-    Exit code: 0 if no assumption fails, 1 if one does or if --write, --tables or --cut could not start.
+    Exit code: 0 if no assumption fails, 1 if one does or if --write, --save, --tables or --cut could not start.
     """
     require_usable_access(request.access)
     _check_request(request)
@@ -141,7 +145,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
             public = report.list_public_texts()
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
             echo(*run_loop(write), err=True)
-    first_rows = ((AVAILABLE, request.write), (TABLES, request.tables), (CUT_SHOWS, request.cut))
+    first_rows = ((AVAILABLE, request.write), (TABLES, request.tables), (CUT_SHOWS, request.cut), (SAVE, request.save))
     asked = [item for item, is_asked in first_rows if is_asked]
     has_started = all(report.get_verdict(item) is not SelftestVerdict.NOT_TRIED for item in asked)
     return 0 if has_started and not report.count(SelftestVerdict.FAILS) else 1
@@ -151,6 +155,7 @@ def _check_request(request: _Request) -> None:
     for name, needed in (
         ("tables", "write"),
         ("cut", "write"),
+        ("save", "write"),
         ("only", "tables"),
         ("allow_unconfirmed_writes", "write"),
     ):
@@ -189,11 +194,11 @@ def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Reque
     tables = list(dict.fromkeys(request.only)) or offered
     if request.tables and not tables:
         device.report.skip((TABLES,), "the driver names no tables to try")
-    echo("", *describe_writes(writer, tables, cuts=request.cut), "", err=True)
+    echo("", *describe_writes(writer, tables, cuts=request.cut, saves=request.save), "", err=True)
     if not request.access.confirmed:
         confirm("Is this a lab device, and go on?" if tables or request.cut else "Go on?", hint="pass --yes", err=True)
     try:
-        run(check_writes(writer, tables, cuts=request.cut))
+        run(check_writes(writer, tables, cuts=request.cut, saves=request.save))
     except KeyboardInterrupt:
         echo("restoring the device; after another Ctrl-C, its timer or the next run does that", err=True)
         raise

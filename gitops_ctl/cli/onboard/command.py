@@ -35,7 +35,7 @@ from gitops_ctl.workflows.onboarding.repository import open_draft
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _CONTROLLER_OPTIONS: Final = ("controller_type", "project", "ca_file", "login_domain", "owns")
 _SWITCH_OPTIONS: Final = (
-    *("files", "netbox", "netbox_filter", "port", "groups", "backups", "image", "nodes"),
+    *("files", "netbox", "netbox_filter", "port", "groups", "backups", "image", "nodes", "saves"),
     *("private_key", "known_hosts", "allow_ssh_sha1", "jump_host", "jump_private_key"),
 )
 
@@ -67,6 +67,7 @@ class _OnboardOptions:
     ca_file: Path | None
     login_domain: str
     owns: bool | None
+    saves: bool | None
 
 
 @click.command(
@@ -108,6 +109,12 @@ class _OnboardOptions:
     default=None,
     help="Once enforced, delete on the controller what leaves the data. Default: ask; with --yes, no.",
 )
+@click.option(
+    "--save/--no-save",
+    "saves",
+    default=None,
+    help="Save the switches that report unsaved changes to startup. Default: ask; with --yes, no.",
+)
 @click.option("--key", type=_FILE, help="SSH key to sign commits with. Default: that of Git, or else a new one.")
 @click.option(
     "-y",
@@ -141,7 +148,7 @@ class _OnboardOptions:
 @output_option
 @group_options("options", _OnboardOptions)
 def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) -> int:
-    """Read existing switches into a Git repository, and compare them with it. No switch is changed.
+    """Read existing switches into a Git repository, and compare them with it. No switch is configured.
 
     List the switches as arguments, in a file or from NetBox. Without a list, those of the repository are taken, such as
     the host entries of Network as Code data, which is kept as it is. The command shows the host keys, asks for the
@@ -150,7 +157,7 @@ def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) 
     NAME=https://HOST onboards a network controller, with the Terraform or Ansible project in this directory. Without a
     project, the command lists what the controller has.
 
-    Exit code: 0 if the controller or every listed switch was compared with Git, 1 otherwise.
+    Exit code: 0 if the controller or every listed switch was compared with Git, 1 otherwise or if a save failed.
     """
     require_no_rehearsal(directory)
     if any("://" in argument for argument in options.devices):
@@ -161,7 +168,7 @@ def onboard(*, directory: Path, output: OutputFormat, options: _OnboardOptions) 
         commit = onboarding.run()
     write_report(onboarding.devices, commit=commit, namespace=onboarding.layout.namespace, form=output)
     echo(*(f"note: {advice}" for advice in onboarding.advice), err=True)
-    return 0 if all(map(is_compared, onboarding.devices)) else 1
+    return 0 if all(is_compared(device) and not device.save_problem for device in onboarding.devices) else 1
 
 
 def _onboard_controller(directory: Path, options: _OnboardOptions, output: OutputFormat) -> int:
@@ -230,6 +237,7 @@ def _build_request(options: _OnboardOptions) -> OnboardRequest:
         port=options.port,
         groups=options.groups,
         nodes=options.nodes,
+        saves=options.saves,
         backups=read_backups(options.backups) if options.backups else None,
         access=options.access,
         setup=setup,

@@ -29,6 +29,7 @@ from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.config_text.backups import BackupFolder
 from gitops_ctl.devices.config.declared_facts import is_onboarded
+from gitops_ctl.devices.config.unsaved import describe_first_unsaved
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.devices.onboarding.community_keys import CommunityKeys
 from gitops_ctl.devices.onboarding.host_keys import KnownHosts
@@ -38,6 +39,7 @@ from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.devices.onboarding.reading import read_devices
 from gitops_ctl.devices.onboarding.running_text import TextReader
+from gitops_ctl.devices.onboarding.saving import save_devices
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.server.cluster_install import install_product
@@ -59,7 +61,7 @@ from gitops_ctl.workflows.onboarding.storage import make_packing_default
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OnboardRequest:
-    """The options of `onboard` for switches."""
+    """The options of `onboard` for switches. `saves` is None if no option says whether to save unsaved changes."""
 
     lists: tuple[DeviceList, ...]
     list_files: tuple[Path, ...]
@@ -69,6 +71,7 @@ class OnboardRequest:
     groups: tuple[str, ...] = ()
     nodes: str | None = None
     backups: BackupFolder | None = None
+    saves: bool | None = None
 
 
 class Onboarding:
@@ -161,7 +164,8 @@ class Onboarding:
             echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
             if not self._request.access.confirmed:
                 confirm("Go on?", hint="in a script, pass --yes", err=True)
-        # 4. Start the system, and commit.
+        # 4. Save the devices if that is wanted, start the system, and commit.
+        self._offer_save()
         run_async(self._setup.system.start(self.layout.namespace))
         head = self.commit(files, read)
         self._setup.record()
@@ -185,6 +189,25 @@ class Onboarding:
             run_async(read_devices(self.devices, parallel=parallel, progress=progress, texts=texts))
         require_distinct_chassis(self.devices, self._repository.contents.devices)
         return [device for device in self.devices if device.facts is not None]
+
+    def _offer_save(self) -> None:
+        """Save the devices with unsaved changes, if the option or a person says so. --yes is no answer."""
+        access = self._request.access
+        unsaved = [device for device in self.devices if device.is_unsaved]
+        saves = self._request.saves
+        if saves and not unsaved:
+            echo("note: --save has no effect, because no switch reports unsaved changes", err=True)
+        if not unsaved:
+            return
+
+        notice = describe_first_unsaved([device.name for device in unsaved])
+        if saves is None and not access.confirmed:
+            echo(notice, err=True)
+            saves = click.confirm("Save them now? A reload then no longer takes those changes back.", err=True)
+        elif not saves:
+            self.advice.append(f"{notice} `gitops-ctl onboard --save` does that.")
+        if saves:
+            run_async(save_devices(unsaved, parallel=get_parallel_sessions(access)))
 
     def _note_missing_backups(self) -> None:
         if (backups := self._request.backups) is None:
@@ -278,4 +301,4 @@ class Onboarding:
                     client, self._setup.tenant, devices, head=head, limit_s=limit_s, progress=progress
                 )
                 await wait_for_neighbors(client, self._setup.tenant.namespace, devices, progress=progress)
-            self.advice = await self._setup.system.fetch_advice(client, self.layout.namespace)
+            self.advice += await self._setup.system.fetch_advice(client, self.layout.namespace)

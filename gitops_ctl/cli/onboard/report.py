@@ -68,6 +68,8 @@ def _build_entry(device: OnboardedDevice) -> JsonObject:
         "textProblem": device.text_problem or None,
         "differences": comparison.differences if comparison and is_compared(device) else None,
         "notes": [*filter(None, (comparison.problem, *comparison.notes))] if comparison else [],
+        "unsaved": device.is_unsaved if facts else None,
+        "saveProblem": device.save_problem or None,
         "missingCommands": [*list_missing_commands(device)],
         "error": {"reason": error.reason, "message": error.message} if error else None,
     }
@@ -125,6 +127,10 @@ def _describe_problems(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
             yield from device.facts.imported.partial_groups.values()
         if device.text_problem:
             yield f"what NETCONF hides is not known: {device.text_problem}; pass --backups FOLDER"
+        if device.is_saved:
+            yield "its unsaved changes are now saved to startup"
+        if device.save_problem:
+            yield f"not saved, so writes to it stay unsaved until someone runs `write memory`: {device.save_problem}"
         if device.comparison is not None:
             yield from filter(None, (device.comparison.problem, *device.comparison.notes))
 

@@ -1,5 +1,6 @@
 """The changes by hand that keep a device from being saved, and their words for its status and for previews."""
 
+from collections.abc import Sequence
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
@@ -23,6 +24,14 @@ def describe_unsaved(status: IOSXEConfigStatus) -> str:
     return (
         f"the device has unsaved changes by hand, which a save would keep: {format_list(status.by_hand.unsaved)}; "
         "take them back, adopt them into Git, or run `write memory` on the device"
+    )
+
+
+def describe_first_unsaved(names: Sequence[str]) -> str:
+    """Name the devices that have unsaved changes before their first write, and say what follows from that."""
+    return (
+        f"Unsaved changes are on {format_list(names, limit=len(names))}. "
+        "Writes to such a switch stay unsaved until someone saves it with `write memory`."
     )
 
 

@@ -9,7 +9,7 @@ from lxml import etree
 from gitops_ctl.api import patterns
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.drivers.base import CONFIG
-from gitops_ctl.devices.drivers.netconf import NetconfDriver
+from gitops_ctl.devices.drivers.netconf import NetconfConfigSession, NetconfDriver
 from gitops_ctl.devices.drivers.registry import (
     DEFAULT_DRIVER,
     DRIVERS,
@@ -53,12 +53,16 @@ class NetconfImporter:
     def __init__(self, driver: NetconfDriver) -> None:
         self._driver = driver
 
+    def wrap_session(self, session: NetconfSession) -> NetconfConfigSession:
+        """Return the driver's view of a session that is open already."""
+        return self._driver.session_type(session, tuple)
+
     async def read(self, session: NetconfSession) -> tuple[etree._Element | None, DeviceProfile]:
         """Read the running configuration in the driver's models, without a lock. Return it, or None, and the profile.
 
         The profile has the device's release and platform.
         """
-        reader = self._driver.session_type(session, tuple)
+        reader = self.wrap_session(session)
         running = await reader.read("running", self._driver.select_all())
         profile = self.build_profile(await reader.read_release(running), reader.platform)
         return running, profile.add_shown_nodes(running)

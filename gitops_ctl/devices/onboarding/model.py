@@ -52,6 +52,7 @@ class DeviceFacts:
     """What one read of a device shows. `serial` and `model` are empty if it has no hardware inventory.
 
     `running` holds secrets and is large, so it is kept only on request. `imported` lacks the `communities`.
+    `unsaved_digest` is that of the configuration, if the device reports unsaved changes.
     """
 
     driver: str
@@ -63,6 +64,7 @@ class DeviceFacts:
     model: str = ""
     running: etree._Element | None = None
     communities: DeviceCommunities = field(default_factory=DeviceCommunities)
+    unsaved_digest: str = ""
 
     @property
     def product(self) -> str:
@@ -91,6 +93,7 @@ class OnboardedDevice:
         text_source: the backup or the command whose text NETCONF was compared with, if any.
         text_problem: why there was no such text.
         keeps_running: its `facts` get the running configuration too.
+        is_saved, save_problem: this run has saved its unsaved changes; why that failed.
     """
 
     listed: ListedDevice
@@ -106,6 +109,12 @@ class OnboardedDevice:
     text_source: str = ""
     text_problem: str = ""
     secret_keys: Mapping[str, str] = field(default_factory=dict)
+    is_saved: bool = False
+    save_problem: str = ""
+
+    @property
+    def is_unsaved(self) -> bool:
+        return self.facts is not None and bool(self.facts.unsaved_digest) and not self.is_saved
 
     @property
     def name(self) -> str:

@@ -14,8 +14,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.progress import ProgressDisplay
-from gitops_ctl.devices.access.netconf.client import UnusableResponse
+from gitops_ctl.devices.access.netconf.client import NetconfSession, UnusableResponse
+from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.history.model import clean_text
+from gitops_ctl.devices.drivers.base import digest_payload
 from gitops_ctl.devices.drivers.importing import DeviceRead, load_importer, read_whole_device
 from gitops_ctl.devices.drivers.netconf import select_mode
 from gitops_ctl.devices.drivers.operations import STATE
@@ -26,6 +28,7 @@ from gitops_ctl.devices.onboarding.converter_pool import ConverterPool
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 from gitops_ctl.devices.onboarding.model import DeviceFacts, OnboardedDevice
 from gitops_ctl.devices.onboarding.running_text import DeviceText, TextReader
+from gitops_ctl.devices.worker.startup import read_flag
 
 
 async def read_devices(
@@ -90,6 +93,7 @@ async def _read_device(
     serial = model = ""
     async with gate.open_session(device.endpoint) as session:
         driver, running, profile = await read_whole_device(session)
+        unsaved_digest = await _digest_if_unsaved(session, driver, running)
         if supports(driver, STATE.name):
             state = load_capability(driver, STATE)
             serial = (await state.read_chassis_serial(session, device.spec.physical_identity or "")).value
@@ -106,7 +110,14 @@ async def _read_device(
         _require_valid_import(device, driver, imported.configuration)
     kept = running if device.keeps_running else None
     mode = select_mode(session.capabilities)
-    return DeviceFacts(driver, serial, profile, mode, imported, coverage, model, kept, communities)
+    return DeviceFacts(driver, serial, profile, mode, imported, coverage, model, kept, communities, unsaved_digest)
+
+
+async def _digest_if_unsaved(session: NetconfSession, driver_name: str, running: etree._Element | None) -> str:
+    """Return the digest of `running` if the device reports unsaved changes, and "" if it does not or cannot tell."""
+    flag = await read_flag(load_importer(driver_name).wrap_session(session))
+    is_unsaved = flag.is_complete and not flag.value.saved
+    return digest_payload(load_driver(driver_name), running) if is_unsaved else ""
 
 
 def _require_valid_import(device: OnboardedDevice, driver: str, configuration: JsonObject) -> None:

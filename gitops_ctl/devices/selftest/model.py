@@ -134,12 +134,22 @@ SYNC: Final = Assumption("sync", "Its sync ends, and keeps it", "changes wait, o
 NOTIFICATION: Final = Assumption(
     "notification", "It notifies of a change", "the history sees a change only when it polls"
 )
+SYNC_ADDITIONS: Final = Assumption(
+    "sync-additions", "What it adds to a write is known", "a write that causes these stays unsaved until someone saves"
+)
+SYNC_USER: Final = Assumption(
+    "sync-user", "Its sync names no person", "the history names that user for what the device changes by itself"
+)
+FLAG: Final = Assumption(
+    "unsaved-flag", "A write sets its unsaved flag", "a change by hand may be saved together with a write"
+)
+SAVE: Final = Assumption("save", "A save clears that flag", "writes are lost at a reload, or count as unsaved")
 TABLES: Final = Assumption("tables", "Table rows can be taken back", "the other tables were not tried")
 CUT_SHOWS: Final = Assumption(
     "cut-shows", "A cut fails the next login", "a change that cuts the worker off may be confirmed and saved"
 )
 CUT_UNDONE: Final = Assumption("cut-undone", "The timer undoes a cut", "such a change has to be taken back by hand")
-RESTORED: Final = Assumption("restored", "It ends as it was found", "inspect the device; nothing was saved")
+RESTORED: Final = Assumption("restored", "It ends as it was found", "inspect the device; the difference is not saved")
 
 TIMER_CHECKS: Final = (
     COMMIT,
@@ -176,7 +186,8 @@ WRITES: Final = (
     NOTIFICATION,
 )
 CUT_CHECKS: Final = (CUT_SHOWS, CUT_UNDONE)
-ALL_WRITES: Final = (*WRITES, TABLES, *CUT_CHECKS, RESTORED)
+SAVE_CHECKS: Final = (SYNC_ADDITIONS, SYNC_USER, FLAG, SAVE)
+ALL_WRITES: Final = (*WRITES, *SAVE_CHECKS, TABLES, *CUT_CHECKS, RESTORED)
 
 
 @dataclass(frozen=True, slots=True)

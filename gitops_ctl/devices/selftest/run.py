@@ -14,6 +14,7 @@ from gitops_ctl.devices.selftest.cut import CutChecks
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
 from gitops_ctl.devices.selftest.loopback import MARKER, NUMBERS, choose_loopback, find_marked
 from gitops_ctl.devices.selftest.model import SelftestVerdict
+from gitops_ctl.devices.selftest.saving import SaveChecks
 from gitops_ctl.devices.selftest.tables import TableChecks
 from gitops_ctl.devices.selftest.trials import SelftestTimers, TrialWriter
 from gitops_ctl.devices.selftest.writes import WriteChecks
@@ -21,6 +22,8 @@ from gitops_ctl.devices.selftest.writes import WriteChecks
 _CUT_NOTICE: Final = (
     "  - close NETCONF to everybody with an access list, until the rollback timer ends after about 30 s"
 )
+_SAVE_NOTICE: Final = "  - save to startup once the loopback is gone, but only if nothing was unsaved before"
+_NO_SAVE_NOTICE: Final = "It never saves, so the device may report unsaved changes afterwards."
 _TABLES_NOTICE: Final = "  - ON A LAB DEVICE ONLY: put test values for {} into effect, and cancel them"
 
 
@@ -54,7 +57,9 @@ def _find_obstacle(device: DeviceUnderTest, *, allows_unconfirmed: bool) -> str:
     return ""
 
 
-def describe_writes(writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False) -> list[str]:
+def describe_writes(
+    writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False, saves: bool = False
+) -> list[str]:
     """Return the lines that tell the user what the selftest will write, for the confirmation prompt."""
     device = writer.device
     timer_s = writer.timers.timer_s
@@ -75,21 +80,29 @@ def describe_writes(writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bo
         f"  - create and remove {writer.loopback.name} several times: shut down, without an address, described as",
         f'    "{MARKER}"',
         "  - lock the configuration, which keeps others from changing it meanwhile",
-        *(["  - make the device synchronize its datastore once, which takes CPU"] if device.has_sync else []),
+        *(["  - make the device synchronize its datastore twice, which takes CPU"] if device.has_sync else []),
         *([_TABLES_NOTICE.format(format_list(tables, limit=3))] if tables else []),
         *([_CUT_NOTICE] if cuts else []),
-        "It never saves. Nobody else should configure or save meanwhile: a rollback could take their change back too.",
+        _SAVE_NOTICE if saves else _NO_SAVE_NOTICE,
+        "Nobody else should configure or save meanwhile: a rollback could take their change back too.",
         after_kill,
     ]
 
 
-async def check_writes(writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False) -> None:
+async def check_writes(
+    writer: TrialWriter, tables: Sequence[str] = (), *, cuts: bool = False, saves: bool = False
+) -> None:
     """Run the checks that write a loopback, then those of the mapping `tables` and of a cut, if the rollbacks worked.
 
     Call `restore_device` afterwards, also after an interruption.
     """
     report = writer.device.report
+    save_checks = SaveChecks(writer)
+    await save_checks.note_start()
     await WriteChecks(writer).run()
+    # The save comes before the tables, whose test values may leave lines that NETCONF hides.
+    await save_checks.run(saves=saves)
+
     if not tables:
         report.skip((model.TABLES,), "it needs --tables")
     elif any(report.get_verdict(needed) is not SelftestVerdict.HOLDS for needed in (model.CANCEL, model.EXPIRY)):

@@ -218,6 +218,16 @@ class TrialWriter(TransactionEvents):
             raise UnusableResponse("the device showed an empty configuration", subject=self.device.endpoint.name)
         return everything
 
+    async def read_synchronized(self) -> Payload:
+        """Read the whole configuration once the device has copied into its datastore what it runs."""
+        async with self.device.connect() as session:
+            state = self._build_state()
+            await await_sync(state, session)
+            await session.start_sync()
+            await self.device.clock.sleep(self.timers.poll_s)
+            await await_sync(state, session)
+            return await self.read_all(session)
+
     async def read_loopback(self, session: ConfigSession) -> Payload | None:
         return await session.read("running", self.loopback.filter)
 

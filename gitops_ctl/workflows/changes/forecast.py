@@ -213,7 +213,8 @@ def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
         elif not _is_opted_in(write.device):
             yield f"{note}; the option `--allow-unconfirmed {write.new.device}` sets that"
     unsaved = describe_unsaved(LiveConfig(write.config).status)
-    if unsaved and write.diff.changes and not any(unsaved in note for note in notes):
+    is_named = bool(write.diff.enforced) or any(unsaved in note for note in notes)  # the caveats name the former
+    if unsaved and write.diff.changes and not is_named:
         yield f"the save to startup, and any new login or secret, must wait: {unsaved}"
 
 

@@ -13,6 +13,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName, sort_names
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.unsaved import describe_first_unsaved, describe_unsaved
 from gitops_ctl.devices.consequences.model import Fault, Level
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -82,7 +83,7 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     schedule += _describe_ended_halts(changed, namespace, view)
     schedule += _describe_consents(diffs)
     diffs = _shorten_vlan_notes(diffs, changed, network) if network else diffs
-    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view)), schedule, network, released)
+    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view, namespace)), schedule, network, released)
 
 
 def _shorten_vlan_notes(diffs: list[DeviceDiff], changed: ChangedSpecs, network: NetworkReport) -> list[DeviceDiff]:
@@ -132,16 +133,28 @@ def list_unsafe_edits(changed: ChangedSpecs) -> Iterator[Diagnostic]:
             yield Diagnostic(error.code, f"on {spec.device}, {error.message}", spec.file, hint=error.hint)
 
 
-def _list_caveats(changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> Iterator[str]:
+def _list_caveats(
+    changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView, namespace: str
+) -> Iterator[str]:
     policies = {(spec.namespace, spec.name): spec.settings["driftPolicy"] for spec in changed.after}
     edited = [(diff.name, policies.get((diff.namespace, diff.name))) for diff in diffs if diff.changes]
     if unwritten := [name for name, policy in edited if policy in ("report", "pause")]:
         yield f"Not enforced, so nothing is written to {format_list(unwritten)}. To write it, add --enforce."
+    if unsaved := list(_list_unsaved(diffs, view, namespace)):
+        yield describe_first_unsaved(unsaved)
     if view.error and "revert" in policies.values():
         yield (
             "Not known: whether the devices can roll back, need a consent or an opt-in, "
             f"or have entries that the data lacks ({view.error})."
         )
+
+
+def _list_unsaved(diffs: Sequence[DeviceDiff], view: ClusterView, namespace: str) -> Iterator[str]:
+    """Yield the devices that the change starts to enforce, and whose unsaved changes will hold each save."""
+    for diff in diffs:
+        live = view.configs.get(NamespacedName(diff.namespace or namespace, diff.name))
+        if diff.enforced and describe_unsaved(view_as(IOSXEConfig, live).status):
+            yield diff.device
 
 
 def _describe_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:

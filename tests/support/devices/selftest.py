@@ -102,12 +102,12 @@ class SelftestHarness:
         await check_reads(self.device, **options)
         return self.device.report
 
-    async def write(self, tables=(), *, allows_unconfirmed=False, driver="", cuts=False):
+    async def write(self, tables=(), *, allows_unconfirmed=False, driver="", cuts=False, saves=False):
         """Make a whole run with `--write`, and return its report."""
         await self.read(allows_unconfirmed=allows_unconfirmed, driver=driver)
         self.writer = plan_writes(self.device, SelftestTimers(), allows_unconfirmed=allows_unconfirmed)
         if self.writer is not None:
-            await check_writes(self.writer, tables, cuts=cuts)
+            await check_writes(self.writer, tables, cuts=cuts, saves=saves)
             await restore_device(self.writer)
         return self.device.report
 

@@ -50,7 +50,7 @@ REFERENCE = f"<banner><motd><banner>see Lo{FIRST}</banner></motd></banner>"
     ("device", "untried"),
     [
         ("switch", set()),
-        ("router", {"follow-up", "sync", "notification"}),
+        ("router", {"follow-up", "sync", "notification", "sync-additions", "sync-user", "unsaved-flag"}),
         ("session-bound", {"cancel", "follow-up"}),
         ("no-timer", TIMER_CHECKS),
         ("no-candidate", TIMER_CHECKS),
@@ -58,6 +58,9 @@ REFERENCE = f"<banner><motd><banner>see Lo{FIRST}</banner></motd></banner>"
 )
 def test_every_assumption_holds_on_the_simulators_and_nothing_is_saved(device, untried):
     async def scenario(rig):
+        if device != "router":
+            with rig.switch.access() as stores:
+                stores.startup = stores.running
         before = rig.show()
         report = await rig.write(allows_unconfirmed=True)
         assert rig.show() == before
@@ -71,6 +74,7 @@ def test_every_assumption_holds_on_the_simulators_and_nothing_is_saved(device, u
         "tables",
         "cut-shows",
         "cut-undone",
+        "save",
         *untried,
     }
 
