@@ -79,6 +79,8 @@ class SaveGuard:
         self._baseline: Baseline | None = None
         self._stored: Baseline | None = None
         self._next_write: OwnWrite | None = None
+        self._blocks: dict[str, str] = {}
+        self._owns_next_read = False
 
     # Before a write
 
@@ -145,12 +147,20 @@ class SaveGuard:
         """Note what the write is to change, given the device's part before and after it."""
         if self._has_startup:
             self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees(), cli))
+            self._blocks = {block.id: block.content for block in cli}
 
     async def note_write_start(self) -> None:
         """Store the expected write before running gets it, so that a recovery knows it too."""
         if self._next_write is not None:
             await self._keep(replace(await self._load(), write=self._next_write, explains_flag=True))
             self._next_write = None
+
+    def note_cli_start(self, block_id: str) -> None:
+        """Note that a CLI block is about to be sent. Only the next read tells what it has changed.
+
+        That is not stored: by the time of a recovery, a person may have typed as well.
+        """
+        self._owns_next_read |= block_id in self._blocks
 
     # The save
 
@@ -230,6 +240,8 @@ class SaveGuard:
     ) -> Sequence[str]:
         """Return the changes in a read that forbid a save. The others become a part of the baseline, in memory."""
         baseline = await self._load()
+        owns_read = self._owns_next_read
+        self._owns_next_read = False
         if baseline.nodes is None:
             return (UNKNOWN_CHANGE,)
         digest = self._digest(whole)
@@ -241,6 +253,8 @@ class SaveGuard:
         running, nodes = await self._parse(whole)
         changed = list_changed(baseline.nodes, nodes)
         accepted = select_own(changed, nodes, running, baseline, self._profile.dialect)
+        if owns_read:  # all that is new since the read under the lock
+            accepted |= changed - baseline.foreign
 
         # What Git declares. That covers the device's own spelling of our values, which the ownership record has.
         declared = DeclaredPaths()
@@ -257,7 +271,7 @@ class SaveGuard:
             path for path in foreign - nodes.keys() if path in declared.planned or path in baseline.removed
         )
         baseline = replace(baseline, nodes=moved, digest="" if foreign else digest, foreign=foreign, removed=removed)
-        await self._keep(replace(baseline, explains_flag=True), is_stored=False)
+        await self._keep(replace(baseline, explains_flag=True), is_stored=owns_read)
         return await self._name_changes(foreign.difference(declared.planned if is_written else ()), nodes)
 
     async def _parse(self, whole: Payload | None) -> tuple[ConfigNode, dict[NodePath, bytes]]:

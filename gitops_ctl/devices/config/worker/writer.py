@@ -213,6 +213,8 @@ class DeviceWriter(TransactionEvents):
         await self._steps.store_step(attempt)
         if attempt.step in (TransactionStep.COMMITTING, TransactionStep.SENDING_CLI):
             await self._saves.note_write_start()
+        if attempt.step is TransactionStep.SENDING_CLI:
+            self._saves.note_cli_start(attempt.cli_current)
 
     def note_line(self, line: str) -> None:
         self._transcripts.transcript.add_note(line)

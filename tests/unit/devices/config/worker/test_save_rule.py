@@ -33,6 +33,7 @@ from tests.unit.devices.config.worker.test_save_guard import (
 pytestmark = pytest.mark.ci
 
 KEY = NamespacedName(NAMESPACE, DEVICE)
+OPT_IN = {"allowUnconfirmedWrites": True}
 PORT = "interface GigabitEthernet1/0/4"
 
 
@@ -183,17 +184,48 @@ def test_a_trial_that_only_changes_an_order_is_not_saved(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
-@pytest.mark.parametrize(
-    ("typed", "reason"),
-    [(("interface Lo4", "description core"), "InSync"), (("interface Lo4", "description core", "shutdown"), HELD)],
-)
-def test_what_a_cli_block_sets_is_ours(tmp_path, typed, reason):
+async def send_block(rig, content):
+    await rig.declare(build_vlans(10), cli=[{"name": "one", "content": content}], grant=OPT_IN)
+
+
+@pytest.mark.parametrize("event", ["nothing", "refused save", "earlier trial"])
+def test_what_cli_blocks_change_is_ours_in_any_form(tmp_path, event):
+    lines = ("ip access-list extended WEB", "permit tcp any any eq 80", "exit", "username backup secret Example-Pass-1")
+
     async def scenario(rig):
         await start(rig)
-        type_at(rig, "after config-ios-cli-rpc", *typed)  # the simulator only keeps the text of a block
-        block = {"name": "core", "content": "interface Loopback4\n description core"}
-        await rig.declare(build_vlans(10), cli=[block], grant={"allowUnconfirmedWrites": True})
-        assert (await compare(rig), is_all_saved(rig)) == (reason, reason == "InSync")
+        if event == "refused save":
+            rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed"))
+        elif event == "earlier trial":
+            type_by_hand(rig, *TRIAL)
+        type_at(rig, "after config-ios-cli-rpc", *lines)  # the simulator only keeps the text of a block
+        await send_block(rig, "\n".join(lines[:2]))
+
+        if event == "earlier trial":
+            assert (await compare(rig), await list_trials(rig)) == (HELD, ["vlan vlan-list 99"])
+            type_by_hand(rig, "no vlan 99")
+        assert (await compare(rig), list_saved(rig), "www" in rig.read_xml("startup")) == ("InSync", {10}, True)
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(("trial", "reason"), [((), "InSync"), (("interface Lo4", "shutdown"), HELD)])
+def test_a_recovery_takes_only_the_words_of_a_cli_block_as_ours(tmp_path, trial, reason):
+    async def scenario(rig):
+        def die_after_blocks(point):
+            if point == "before is-syncing" and "after config-ios-cli-rpc" in rig.points:
+                rig.kill()
+
+        await start(rig)
+        rig.on_point = die_after_blocks
+        await send_block(rig, "interface Loopback4\n description core")
+        await rig.clock.sleep(5)
+        rig.on_point = lambda _point: None
+        type_by_hand(rig, "interface Lo4", "description core", *trial)
+        await rig.restart()
+        await compare(rig)
+        status = await rig.read_status()
+        assert (is_all_saved(rig), "byHand" in status) == (reason == "InSync", reason == HELD)
 
     run_with_worker(tmp_path, scenario)
 
