@@ -549,6 +549,10 @@ spec:
                       type: string
                     maxItems: 20
                     type: array
+                  lacksFlag:
+                    type: boolean
+                    description: The device cannot tell that it was saved. `gitops-ctl reconcile` then takes all in `unsaved`
+                      as saved.
                 type: object
                 x-kubernetes-map-type: atomic
               retained:

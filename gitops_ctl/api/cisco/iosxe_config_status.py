@@ -412,6 +412,8 @@ class ChangesByHand(Model):
     """The first 20 that Git does not declare. While there are any, the worker does not save."""
     maybe_saved: Annotated[tuple[ShortText, ...], Field(max_length=MAX_UNSAVED_CHANGES)] = ()
     """The first 20 that were made in the moment of the worker's last save, which may have kept them."""
+    lacks_flag: bool | None = None
+    """The device cannot tell that it was saved. `gitops-ctl reconcile` then takes all in `unsaved` as saved."""
 
 
 class ApplyRecord(Model):

@@ -15,11 +15,19 @@ def is_save_due(status: IOSXEConfigStatus, *, write_startup: bool) -> bool:
     return write_startup and bool(status.unsaved) and not has_trial
 
 
-def describe_unsaved(status: IOSXEConfigStatus) -> str:
-    """Say which changes by hand forbid a save, and what ends that; "" if there are none."""
+def describe_unsaved(status: IOSXEConfigStatus, reference: str = "NAME") -> str:
+    """Say which changes by hand forbid a save of the object `reference`, and what ends that; "" if there are none."""
     if status.by_hand is None or not status.by_hand.unsaved:
         return ""
-    if status.by_hand.unsaved == (UNKNOWN_CHANGE,):
+
+    is_unknown = status.by_hand.unsaved == (UNKNOWN_CHANGE,)
+    if status.by_hand.lacks_flag:
+        names = "" if is_unknown else f": {format_list(status.by_hand.unsaved)}"
+        return (
+            f"the device cannot tell whether it is saved, and may have unsaved changes by hand{names}; take back what "
+            f"is not to stay, then run `gitops-ctl reconcile {reference}`, which lets all that it has then be saved"
+        )
+    if is_unknown:
         return "the device reports unsaved changes that gitops-ctl cannot name; check it, and run `write memory` on it"
     return (
         f"the device has unsaved changes by hand, which a save would keep: {format_list(status.by_hand.unsaved)}; "

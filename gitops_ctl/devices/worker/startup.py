@@ -18,7 +18,7 @@ async def read_flag(session: ConfigSession) -> DeviceReading[SavedConfiguration]
     """Read whether the device says that it is saved. The reading is incomplete if it does not tell."""
     if isinstance(session, StartupSession):
         return await session.read_saved()
-    return DeviceReading(SavedConfiguration(saved=False), ("the driver cannot tell",))
+    return DeviceReading(SavedConfiguration(saved=False, lacks_flag=True), ("the driver cannot tell",))
 
 
 async def save_if_ours(

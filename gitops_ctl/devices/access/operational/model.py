@@ -305,3 +305,5 @@ class SavedConfiguration:
     """Whether the running configuration is saved. Unsaved changes would be lost in a reload."""
 
     saved: bool
+    lacks_flag: bool = False
+    """The device has no way to tell. A read that has only failed leaves this False."""

@@ -133,7 +133,7 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
 
 def _describe_held_save(inputs: DecisionInputs) -> str:
     """Say why the last write is not saved, if changes by hand are the cause; otherwise ""."""
-    cause = describe_unsaved(inputs.status) if inputs.status.unsaved else ""
+    cause = describe_unsaved(inputs.status, inputs.reference) if inputs.status.unsaved else ""
     return cause and f"the last write is not saved to startup: {cause}"
 
 

@@ -98,7 +98,8 @@ class SaveGuard:
         if not (text and plan.saves_startup):
             return plan
         if changes_login:
-            message = f"a reload would bring the old login or secret back, so the new one waits: {text}"
+            cause = describe_unsaved(self._store.status, self._store.reference)
+            message = f"a reload would bring the old login or secret back, so the new one waits: {cause}"
             blocker = build_blocker(ConfigReason.UNSAVED_BY_HAND, message)
             return plan.model_copy(update={"blockers": (blocker, *(plan.blockers or ()))[:MAX_BLOCKERS]})
         notes = limit_notes([f"nothing is saved to startup: {text}", *(plan.notes or ())])
@@ -152,7 +153,9 @@ class SaveGuard:
     async def note_write_start(self) -> None:
         """Store the expected write before running gets it, so that a recovery knows it too."""
         if self._next_write is not None:
-            await self._keep(replace(await self._load(), write=self._next_write, explains_flag=True))
+            baseline = await self._load()
+            await self._keep(replace(baseline, write=self._next_write, explains_flag=True))
+            self._owns_next_read = not baseline.has_flag  # there, no `write memory` could end a hold for a side effect
             self._next_write = None
 
     def note_cli_start(self, block_id: str) -> None:
@@ -220,8 +223,11 @@ class SaveGuard:
         has_flag = baseline.has_flag or flag.is_complete
 
         # A device without the flag could never be seen to be saved. Only its history makes a trial stand out.
-        is_watched = self._recorder is not None or bool(describe_unsaved(self._store.status))
-        is_taken_as_saved = not has_flag and (baseline.nodes is None or not is_watched)
+        is_held = bool(describe_unsaved(self._store.status))
+        is_watched = self._recorder is not None or is_held
+        lacks_flag = flag.value.lacks_flag and not has_flag
+        is_released = lacks_flag and is_held and self._store.is_save_requested
+        is_taken_as_saved = is_released or (not has_flag and (baseline.nodes is None or not is_watched))
 
         if flag.value.saved or is_taken_as_saved:
             nodes = baseline.nodes if digest == baseline.digest else (await self._parse(whole))[1]
@@ -231,7 +237,7 @@ class SaveGuard:
 
         trials = await self._list_trials(whole, is_written=is_written)
         await self._keep(replace(await self._load(), write=None))
-        self._set_status(unsaved=trials if self._store.spec.write_startup else ())
+        self._set_status(unsaved=trials if self._store.spec.write_startup else (), lacks_flag=lacks_flag)
         if not trials and self._recorder is not None:
             self._recorder.note_judged(self._name, self._store.key.name)
 
@@ -298,9 +304,12 @@ class SaveGuard:
             await asyncio.to_thread(write, baseline, key=await self.device.deps.fetch_mask_key())
             self._stored = baseline
 
-    def _set_status(self, **names: Sequence[str]) -> None:
+    def _set_status(self, *, lacks_flag: bool | None = None, **names: Sequence[str]) -> None:
         status = self._store.status
         found = (status.by_hand or ChangesByHand()).model_copy(update={key: tuple(names[key]) for key in names})
+        if lacks_flag is None:
+            lacks_flag = found.lacks_flag
+        found = found.model_copy(update={"lacks_flag": True if lacks_flag and found.unsaved else None})
         by_hand = None if found == ChangesByHand() else found
         if by_hand != status.by_hand:
             self._store.defer(status.model_copy(update={"by_hand": by_hand}))

@@ -84,6 +84,7 @@ class ConfigStore:
         self.status = self._stored = config.status
         self.request = self._first_request = get_reconcile_request(obj)
         self._handled_request = config.status.last_handled_reconcile_at
+        self._has_asked_for_request = bool(config.status.by_hand and config.status.by_hand.lacks_flag)
         self._metadata = view.metadata
         self._packs = is_packing_enabled()
         self._has_packed_history = has_packed_history(obj)
@@ -125,6 +126,11 @@ class ConfigStore:
         if self._handled_request == self._first_request + REQUEST_NOT_COMPARED:
             return False
         return self.is_requested and not self._first_request.startswith(REQUEST_WITHOUT_RETRY)
+
+    @property
+    def is_save_requested(self) -> bool:
+        """True if a retry request answers a status that has asked for one to end the hold of a save."""
+        return self._has_asked_for_request and self.is_retry_requested
 
     @property
     def has_newer_request(self) -> bool:

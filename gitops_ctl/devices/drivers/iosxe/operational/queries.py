@@ -224,8 +224,12 @@ async def read_app_trees(session: NetconfSession) -> tuple[XmlTrees, XmlTrees, s
 
 async def read_saved_configuration(session: NetconfSession) -> DeviceReading[SavedConfiguration]:
     """Read whether the running configuration is saved. An unreadable flag is a gap and means unsaved."""
-    trees, error_text = await try_read(session.get(_build_filter("device-hardware-oper", _UNSAVED_FILTER)))
-    return _add_gap(parse_saved_configuration(trees), error_text)
+    request = session.get(_build_filter("device-hardware-oper", _UNSAVED_FILTER))
+    trees, error_text = await try_read(request, is_optional=True)
+    reading = parse_saved_configuration(trees)
+    if error_text or reading.is_complete:
+        return _add_gap(reading, error_text)
+    return DeviceReading(SavedConfiguration(saved=False, lacks_flag=True), reading.gaps)
 
 
 def _build_filters(*models: str) -> list[etree._Element]:

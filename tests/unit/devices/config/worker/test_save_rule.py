@@ -347,3 +347,36 @@ def test_a_switch_that_goes_away_at_the_save_keeps_its_turn(tmp_path):
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
 
     run_with_worker(tmp_path, scenario)
+
+
+def remove_flag(monkeypatch):
+    monkeypatch.setattr("gitops_ctl.devices.drivers.iosxe.operational.parser._get_system_leaf", lambda *_: None)
+
+
+def test_without_the_flag_a_request_ends_the_hold_that_has_asked_for_it(tmp_path, monkeypatch):
+    remove_flag(monkeypatch)
+
+    async def scenario(rig):
+        await start(rig)
+        type_by_hand(rig, *TRIAL)
+        await rig.request()
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+        assert f"`gitops-ctl reconcile {DEVICE} -n {NAMESPACE}`" in find_condition(await rig.read_status()).message
+
+        await rig.request()
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 99})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+def test_without_the_flag_an_unknown_side_effect_is_saved(tmp_path, monkeypatch):
+    remove_flag(monkeypatch)
+
+    async def scenario(rig):
+        await start(rig)
+        type_once_unlocked(rig, "vlan 51")
+        await rig.declare(build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 51})
+
+    run_with_worker(tmp_path, scenario)
