@@ -120,7 +120,7 @@ class SaveGuard:
         # Only a save gives such a device a baseline again, so the small read is enough.
         baseline = await self._load()
         if baseline.nodes is None and baseline.has_flag and not (await fetch_flag()).value.saved:
-            self._set_status(unsaved=(UNKNOWN_CHANGE,))
+            self._set_status(unsaved=(UNKNOWN_CHANGE,), lacks_flag=False)
             return
 
         # The flag comes second. In the other order, a trial between the two would become the baseline.
@@ -221,13 +221,8 @@ class SaveGuard:
         baseline = await self._load()
         digest = self._digest(whole)
         has_flag = baseline.has_flag or flag.is_complete
-
-        # A device without the flag could never be seen to be saved. Only its history makes a trial stand out.
-        is_held = bool(describe_unsaved(self._store.status))
-        is_watched = self._recorder is not None or is_held
         lacks_flag = flag.value.lacks_flag and not has_flag
-        is_released = lacks_flag and is_held and self._store.is_save_requested
-        is_taken_as_saved = is_released or (not has_flag and (baseline.nodes is None or not is_watched))
+        is_taken_as_saved = lacks_flag and self._may_assume_saved(baseline)
 
         if flag.value.saved or is_taken_as_saved:
             nodes = baseline.nodes if digest == baseline.digest else (await self._parse(whole))[1]
@@ -240,6 +235,12 @@ class SaveGuard:
         self._set_status(unsaved=trials if self._store.spec.write_startup else (), lacks_flag=lacks_flag)
         if not trials and self._recorder is not None:
             self._recorder.note_judged(self._name, self._store.key.name)
+
+    def _may_assume_saved(self, baseline: Baseline) -> bool:
+        """A device without the flag could never be seen to be saved. Only its history makes a trial stand out."""
+        if describe_unsaved(self._store.status):
+            return self._store.is_save_requested
+        return baseline.nodes is None or (self._recorder is None and not baseline.foreign)
 
     async def _list_trials(
         self, whole: Payload | None, ownership: str | None = None, *, is_written: bool = False

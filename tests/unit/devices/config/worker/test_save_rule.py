@@ -380,3 +380,33 @@ def test_without_the_flag_an_unknown_side_effect_is_saved(tmp_path, monkeypatch)
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 51})
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_without_the_flag_a_named_trial_stays_unsaved_after_a_lost_baseline(tmp_path, monkeypatch):
+    remove_flag(monkeypatch)
+
+    async def scenario(rig):
+        await write_during_trial(rig)
+        shutil.rmtree(tmp_path / "baselines")
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+        type_by_hand(rig, "no vlan 99")
+        await rig.request()
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
+
+
+def test_a_flag_that_cannot_be_read_lets_no_trial_be_saved(tmp_path, monkeypatch):
+    async def refuse(request, **_options):
+        await request
+        return (), "the device is busy"
+
+    async def scenario(rig):
+        type_by_hand(rig, *TRIAL)
+        await commit(rig, build_vlans(10))
+        await rig.request()
+        assert (await compare(rig), list_saved(rig)) == (HELD, set())
+
+    monkeypatch.setattr("gitops_ctl.devices.drivers.iosxe.operational.queries.try_read", refuse)
+    run_with_worker(tmp_path, scenario)
