@@ -97,7 +97,7 @@ class SaveChecks:
         """Judge what else has changed as the worker does before a save."""
         device = self._device
         plan = device.plan(self._writer.loopback.created, before)
-        write = describe_write(plan.observed, plan.edit.build_result(), ())
+        write = describe_write(plan.observed, plan.edit.build_result())
         old_nodes = digest_nodes(device.parse(before))
         baseline = Baseline(nodes=old_nodes, write=write)
 

@@ -20,7 +20,7 @@ class OwnWrite(msgspec.Struct, frozen=True):
     Attributes:
         values: the digest that each changed node is to have; None for a removal.
         secrets: the nodes that the device may show with any value, because it hashes or encrypts them.
-        cli: the text of the CLI blocks.
+        cli: the text of the CLI blocks that were sent.
     """
 
     values: dict[NodePath, bytes | None] = {}

@@ -1,10 +1,9 @@
 """Tells by their content which differences from a baseline the worker or the device itself has made. No I/O."""
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 
 from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
-from gitops_ctl.devices.config.worker.transaction.model import OutgoingCliBlock
 from gitops_ctl.devices.yang.plan.differences import DifferingNode
 from gitops_ctl.devices.yang.plan.overlay import find_node, is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
@@ -19,7 +18,7 @@ def list_changed(old: Mapping[NodePath, bytes], new: Mapping[NodePath, bytes]) -
     return {path for path, _ in old.items() ^ new.items()}
 
 
-def describe_write(before: ConfigNode, after: ConfigNode, cli: Iterable[OutgoingCliBlock]) -> OwnWrite:
+def describe_write(before: ConfigNode, after: ConfigNode) -> OwnWrite:
     """Return the record of a write that turns the tree `before` into `after`."""
     new = digest_nodes(after, before)
     changed = list_changed(digest_nodes(before, after), new)
@@ -32,8 +31,7 @@ def describe_write(before: ConfigNode, after: ConfigNode, cli: Iterable[Outgoing
             # The type of a secret changes with its form.
             types = (node_id for node_id in parent.schema.children if node_id in ("encryption", "type"))
             secrets |= {path, *((*path[:-1], (name,)) for name in types)}
-    text = "\n".join(block.content for block in cli)
-    return OwnWrite({path: new.get(path) for path in changed}, frozenset(secrets), text)
+    return OwnWrite({path: new.get(path) for path in changed}, frozenset(secrets))
 
 
 def select_own(

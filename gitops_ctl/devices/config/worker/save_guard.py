@@ -28,7 +28,7 @@ from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.own_changes import describe_write, list_changed, select_own, select_second_nodes
-from gitops_ctl.devices.config.worker.planner import ConfigPlanner
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore
@@ -147,7 +147,7 @@ class SaveGuard:
     ) -> None:
         """Note what the write is to change, given the device's part before and after it."""
         if self._has_startup:
-            self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees(), cli))
+            self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees()))
             self._blocks = {block.id: block.content for block in cli}
 
     async def note_write_start(self) -> None:
@@ -158,12 +158,24 @@ class SaveGuard:
             self._owns_next_read = not baseline.has_flag  # there, no `write memory` could end a hold for a side effect
             self._next_write = None
 
-    def note_cli_start(self, block_id: str) -> None:
-        """Note that a CLI block is about to be sent. Only the next read tells what it has changed.
+    async def note_cli_start(self, block_id: str) -> None:
+        """Store the text of a CLI block that is about to be sent. Only the next read tells what it has changed.
 
-        That is not stored: by the time of a recovery, a person may have typed as well.
+        A recovery gets the text alone: by then, a person may have typed as well.
         """
-        self._owns_next_read |= block_id in self._blocks
+        if (text := self._blocks.pop(block_id, None)) is not None:
+            baseline = await self._load()
+            write = baseline.write or OwnWrite()
+            await self._keep(replace(baseline, write=replace(write, cli=f"{write.cli}\n{text}")))
+            self._owns_next_read = True
+
+    async def note_failed_write(self) -> None:
+        """Judge what a failed write has left, and forget that write, so that it explains no later change by hand."""
+        if not self._has_startup or (await self._load()).write is None:
+            return
+        with self._store.suppress(ConfigBlocked, InvalidSpec, action="read after the failed write"):
+            await self._list_trials((await self.history.read_all()).payload)
+        await self._keep(replace(await self._load(), write=None))
 
     # The save
 

@@ -214,7 +214,7 @@ class DeviceWriter(TransactionEvents):
         if attempt.step in (TransactionStep.COMMITTING, TransactionStep.SENDING_CLI):
             await self._saves.note_write_start()
         if attempt.step is TransactionStep.SENDING_CLI:
-            self._saves.note_cli_start(attempt.cli_current)
+            await self._saves.note_cli_start(attempt.cli_current)
 
     def note_line(self, line: str) -> None:
         self._transcripts.transcript.add_note(line)
@@ -239,6 +239,9 @@ class DeviceWriter(TransactionEvents):
             except ConfigBlocked as error:
                 write = await self._note_failed_save(write, error.readiness)
                 has_failed_save = write.result == "Applied"
+
+        if write.outcome.result is not TransactionResult.APPLIED and write.outcome.attempt is None:
+            await self._saves.note_failed_write()
 
         await self._report_transaction(write.outcome)
         return await self._record_outcome(write, has_failed_save=has_failed_save)

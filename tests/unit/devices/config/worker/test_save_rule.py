@@ -410,3 +410,20 @@ def test_a_flag_that_cannot_be_read_lets_no_trial_be_saved(tmp_path, monkeypatch
 
     monkeypatch.setattr("gitops_ctl.devices.drivers.iosxe.operational.queries.try_read", refuse)
     run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("trial", ["vlan 50", "interface Loopback4"], ids=["value", "CLI block"])
+def test_a_failed_write_explains_no_later_trial(tmp_path, trial):
+    async def scenario(rig):
+        await start(rig)
+        rig.switch.inject(Fault("refuse", "commit", bad_command="vlan 20"))
+        block = {"name": "one", "content": "interface Loopback4"}
+        await rig.declare(build_vlans(10, 20) | ACCESS_PORT, cli=[block], grant=OPT_IN)
+        await rig.wait_for(lambda status: status["phase"] == "Failed")
+        await compare(rig)
+
+        type_by_hand(rig, trial)
+        await commit(rig, build_vlans(10, 30))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario)
