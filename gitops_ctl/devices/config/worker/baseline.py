@@ -34,6 +34,7 @@ class Baseline(msgspec.Struct, frozen=True, kw_only=True):
     Attributes:
         nodes: see `digest_nodes`. None if the device has unsaved changes that no read shows.
         digest: of the read from which `nodes` are, or "" if they have moved on since.
+        parser: the version and the profile that made `nodes`. Another one may make other nodes of the same read.
         has_flag: the device tells whether it is saved.
         explains_flag: a write or a difference was seen since then, so the flag says nothing about hidden lines.
         write: the last one, until a later reconcile has read its result.
@@ -43,6 +44,7 @@ class Baseline(msgspec.Struct, frozen=True, kw_only=True):
 
     nodes: dict[NodePath, bytes] | None = None
     digest: str = ""
+    parser: str = ""
     has_flag: bool = False
     explains_flag: bool = False
     write: OwnWrite | None = None

@@ -75,6 +75,7 @@ class SaveGuard:
         self._planner = planner
         self._profile = profile or store.get_profile()
         self._has_startup = self._profile.dialect.has_startup
+        self._parser = f"{__version__} {self._profile!r}"
         self._name = device.context.key.name
         self._baseline: Baseline | None = None
         self._stored: Baseline | None = None
@@ -237,8 +238,8 @@ class SaveGuard:
         is_taken_as_saved = lacks_flag and self._may_assume_saved(baseline)
 
         if flag.value.saved or is_taken_as_saved:
-            nodes = baseline.nodes if digest == baseline.digest else (await self._parse(whole))[1]
-            await self._keep(Baseline(nodes=nodes, digest=digest, has_flag=has_flag))
+            nodes = await self._digest_nodes(whole, digest, baseline)
+            await self._keep(Baseline(nodes=nodes, digest=digest, parser=self._parser, has_flag=has_flag))
         elif baseline.nodes is None or (has_flag and digest == baseline.digest and not baseline.explains_flag):
             await self._keep(Baseline(has_flag=has_flag))
 
@@ -265,6 +266,7 @@ class SaveGuard:
             return (UNKNOWN_CHANGE,)
         digest = self._digest(whole)
         if digest == baseline.digest:
+            baseline = replace(baseline, nodes=await self._digest_nodes(whole, digest, baseline), parser=self._parser)
             await self._keep(replace(baseline, foreign=frozenset(), removed=frozenset()), is_stored=False)
             return ()
 
@@ -293,13 +295,19 @@ class SaveGuard:
         await self._keep(replace(baseline, explains_flag=True), is_stored=owns_read)
         return await self._name_changes(foreign.difference(declared.planned if is_written else ()), nodes)
 
+    async def _digest_nodes(self, whole: Payload | None, digest: str, baseline: Baseline) -> dict[NodePath, bytes]:
+        """Return the nodes of a read with this digest, from the baseline if it has them."""
+        if baseline.nodes is not None and (digest, self._parser) == (baseline.digest, baseline.parser):
+            return baseline.nodes
+        return (await self._parse(whole))[1]
+
     async def _parse(self, whole: Payload | None) -> tuple[ConfigNode, dict[NodePath, bytes]]:
         running = await asyncio.to_thread(self.device.driver.parse, whole, SecretMask(b""), self._profile)
         return running, await asyncio.to_thread(digest_nodes, running)
 
     def _digest(self, whole: Payload | None) -> str:
-        """Equal digests mean equal nodes. Unlike those, it covers what the device has learned, which sets its flag."""
-        return f"{__version__} {self._profile!r} {digest_payload(self.device.driver, whole)}"
+        """Unlike the nodes, this covers what the device has learned, which sets its flag."""
+        return digest_payload(self.device.driver, whole)
 
     # The records
 

@@ -427,3 +427,14 @@ def test_a_failed_write_explains_no_later_trial(tmp_path, trial):
         assert (await compare(rig), list_saved(rig)) == (HELD, {10})
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_hidden_line_is_not_saved_after_an_upgrade(tmp_path, monkeypatch):
+    async def scenario(rig):
+        await start(rig)
+        set_flag(rig, is_unsaved=True)
+        monkeypatch.setattr("gitops_ctl.devices.config.worker.save_guard.__version__", "99.0.0")
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario)
