@@ -548,6 +548,21 @@ spec:
                     type: boolean
                     description: The device cannot tell that it was saved. `gitops-ctl reconcile` then takes all in `unsaved`
                       as saved.
+                  savedEntry:
+                    maxLength: 256
+                    type: string
+                    description: No longer set. The worker clears it.
+                  declaredRemovals:
+                    description: No longer set. The worker clears it.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 500
+                    type: array
+                  ownDigest:
+                    maxLength: 256
+                    type: string
+                    description: No longer set. The worker clears it.
                 type: object
                 x-kubernetes-map-type: atomic
               retained:

@@ -18,8 +18,6 @@ COMMANDS = [
     for repository, commands in read_json(SURFACE / "command_output.json").items()
     for command, baseline in commands.items()
 ]
-# The worker's notes for its own next save, which it now keeps on its volume. The changelog names them.
-WORKER_NOTES = (".status.byHand.savedEntry", ".status.byHand.declaredRemovals", ".status.byHand.ownDigest")
 
 
 def read_baseline(name: str) -> set[str]:
@@ -35,8 +33,7 @@ def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path
 
 @pytest.mark.parametrize("name", SURFACES)
 def test_nothing_is_removed_or_renamed(name: str):
-    baseline = {line for line in read_baseline(name) if not any(field in line for field in WORKER_NOTES)}
-    assert sorted(baseline - read_surface(name)) == []
+    assert sorted(read_baseline(name) - read_surface(name)) == []
 
 
 def test_no_existing_object_gains_a_required_field():

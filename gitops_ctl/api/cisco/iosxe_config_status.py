@@ -41,6 +41,7 @@ MAX_FOREIGN_ENTRIES: Final = 500
 MAX_REPORTED_LISTS: Final = 2000
 MAX_PLAN_NOTES: Final = 20
 MAX_UNSAVED_CHANGES: Final = 20
+MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
 MAX_COMMIT_RECORDS: Final = 20
 MAX_CLI_BLOCKS: Final = 128
@@ -414,6 +415,12 @@ class ChangesByHand(Model):
     """The first 20 that were made in the moment of the worker's last save, which may have kept them."""
     lacks_flag: bool | None = None
     """The device cannot tell that it was saved. `gitops-ctl reconcile` then takes all in `unsaved` as saved."""
+    saved_entry: ShortText | None = None
+    """No longer set. The worker clears it."""
+    declared_removals: Annotated[tuple[ShortText, ...], Field(max_length=MAX_DECLARED_REMOVALS)] = ()
+    """No longer set. The worker clears it."""
+    own_digest: ShortText | None = None
+    """No longer set. The worker clears it."""
 
 
 class ApplyRecord(Model):

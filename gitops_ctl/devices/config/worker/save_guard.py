@@ -325,12 +325,24 @@ class SaveGuard:
             await asyncio.to_thread(write, baseline, key=await self.device.deps.fetch_mask_key())
             self._stored = baseline
 
-    def _set_status(self, *, lacks_flag: bool | None = None, **names: Sequence[str]) -> None:
+    def _set_status(
+        self,
+        *,
+        unsaved: Sequence[str] | None = None,
+        maybe_saved: Sequence[str] | None = None,
+        lacks_flag: bool | None = None,
+    ) -> None:
+        """Set the given fields of `status.byHand`, and clear those that are no longer in use."""
         status = self._store.status
-        found = (status.by_hand or ChangesByHand()).model_copy(update={key: tuple(names[key]) for key in names})
-        if lacks_flag is None:
-            lacks_flag = found.lacks_flag
-        found = found.model_copy(update={"lacks_flag": True if lacks_flag and found.unsaved else None})
+        known = status.by_hand or ChangesByHand()
+        unsaved = known.unsaved if unsaved is None else unsaved
+        lacks_flag = known.lacks_flag if lacks_flag is None else lacks_flag
+        fields = {
+            "unsaved": tuple(unsaved),
+            "maybe_saved": known.maybe_saved if maybe_saved is None else tuple(maybe_saved),
+            "lacks_flag": True if lacks_flag and unsaved else None,
+        }
+        found = ChangesByHand().model_copy(update=fields)
         by_hand = None if found == ChangesByHand() else found
         if by_hand != status.by_hand:
             self._store.defer(status.model_copy(update={"by_hand": by_hand}))

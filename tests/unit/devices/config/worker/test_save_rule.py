@@ -438,3 +438,18 @@ def test_a_hidden_line_is_not_saved_after_an_upgrade(tmp_path, monkeypatch):
         assert (await compare(rig), list_saved(rig)) == (HELD, {10})
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_the_fields_that_are_no_longer_set_are_cleared(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        await rig.stop()
+        shutil.rmtree(tmp_path / "baselines")
+        old = {"savedEntry": "a1", "declaredRemovals": ["b2"], "ownDigest": "c3"}
+        await rig.admin.patch_merge(f"{rig.configs}/{DEVICE}", {"status": {"byHand": old}}, subresource="status")
+        assert (await rig.read_status())["byHand"] == old
+
+        rig.start()
+        assert (await compare(rig), (await rig.read_status()).get("byHand")) == ("InSync", None)
+
+    run_with_worker(tmp_path, scenario)
