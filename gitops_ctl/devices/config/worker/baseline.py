@@ -75,5 +75,10 @@ class BaselineFiles:
         return Baseline()
 
 
+def derive_digest_key(mask_key: bytes) -> bytes:
+    """Return the key of the digests in a baseline, which keeps a reader from trying out a weak password."""
+    return hmac.digest(mask_key, b"baseline digests", "sha256")
+
+
 def _derive_key(mask_key: bytes) -> bytes:
     return hmac.digest(mask_key, b"baseline", "sha256")

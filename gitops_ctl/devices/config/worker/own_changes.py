@@ -18,10 +18,10 @@ def list_changed(old: Mapping[NodePath, bytes], new: Mapping[NodePath, bytes]) -
     return {path for path, _ in old.items() ^ new.items()}
 
 
-def describe_write(before: ConfigNode, after: ConfigNode) -> OwnWrite:
+def describe_write(before: ConfigNode, after: ConfigNode, *, key: bytes = b"") -> OwnWrite:
     """Return the record of a write that turns the tree `before` into `after`."""
-    new = digest_nodes(after, before)
-    changed = list_changed(digest_nodes(before, after), new)
+    new = digest_nodes(after, before, key=key)
+    changed = list_changed(digest_nodes(before, after, key=key), new)
 
     secrets = set()
     for path in changed:
@@ -40,8 +40,10 @@ def select_own(
     running: ConfigNode,
     baseline: Baseline,
     dialect: Dialect,
+    *,
+    key: bytes = b"",
 ) -> set[NodePath]:
-    """Return the `changed` nodes that are our value or follow from it. `nodes` are the digests of `running`."""
+    """Return the `changed` nodes that are our value or follow from it. `nodes` are `running`, digested with `key`."""
     write = baseline.write or OwnWrite()
     removed = {path for path, value in write.values.items() if value is None}
     written_values = set(write.values.values())
@@ -55,7 +57,7 @@ def select_own(
         """`switchport access vlan 50` creates VLAN 50. A setting in the new entry is judged by itself."""
         keys = path[-1][1:]
         is_new = path in nodes and path not in (baseline.nodes or ())
-        return is_new and bool(keys) and written_values.issuperset(map(digest_text, keys))
+        return is_new and bool(keys) and written_values.issuperset(digest_text(text, key) for text in keys)
 
     def is_caused(path: NodePath) -> bool:
         if path in baseline.foreign:  # it is older than the write, but the device may still have learned it

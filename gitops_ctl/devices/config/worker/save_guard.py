@@ -9,6 +9,7 @@ save too, because NETCONF hides some lines.
 """
 
 import asyncio
+import hmac
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
 
@@ -23,7 +24,7 @@ from gitops_ctl.devices.config.history.hand_edits import HandEdit
 from gitops_ctl.devices.config.history.model import clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.unsaved import UNKNOWN_CHANGE, describe_unsaved
-from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
+from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite, derive_digest_key
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
@@ -79,6 +80,7 @@ class SaveGuard:
         self._name = device.context.key.name
         self._baseline: Baseline | None = None
         self._stored: Baseline | None = None
+        self._digest_key = b""  # `_load` sets it
         self._next_write: OwnWrite | None = None
         self._blocks: dict[str, str] = {}
         self._owns_next_read = False
@@ -148,7 +150,8 @@ class SaveGuard:
     ) -> None:
         """Note what the write is to change, given the device's part before and after it."""
         if self._has_startup:
-            self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees()))
+            await self._load()
+            self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees(), key=self._digest_key))
             self._blocks = {block.id: block.content for block in cli}
 
     async def note_write_start(self) -> None:
@@ -273,7 +276,7 @@ class SaveGuard:
         # Our own changes, and what follows from them.
         running, nodes = await self._parse(whole)
         changed = list_changed(baseline.nodes, nodes)
-        accepted = select_own(changed, nodes, running, baseline, self._profile.dialect)
+        accepted = select_own(changed, nodes, running, baseline, self._profile.dialect, key=self._digest_key)
         if owns_read:  # all that is new since the read under the lock
             accepted |= changed - baseline.foreign
 
@@ -303,18 +306,20 @@ class SaveGuard:
 
     async def _parse(self, whole: Payload | None) -> tuple[ConfigNode, dict[NodePath, bytes]]:
         running = await asyncio.to_thread(self.device.driver.parse, whole, SecretMask(b""), self._profile)
-        return running, await asyncio.to_thread(digest_nodes, running)
+        return running, await asyncio.to_thread(digest_nodes, running, key=self._digest_key)
 
     def _digest(self, whole: Payload | None) -> str:
         """Unlike the nodes, this covers what the device has learned, which sets its flag."""
-        return digest_payload(self.device.driver, whole)
+        return hmac.digest(self._digest_key, digest_payload(self.device.driver, whole).encode(), "sha256").hex()
 
     # The records
 
     async def _load(self) -> Baseline:
         if self._baseline is None:
             read = partial(self.device.deps.baselines.read, self._name, chassis=self.device.physical_identity)
-            self._baseline = await asyncio.to_thread(read, key=await self.device.deps.fetch_mask_key())
+            key = await self.device.deps.fetch_mask_key()
+            self._digest_key = derive_digest_key(key)
+            self._baseline = await asyncio.to_thread(read, key=key)
             self._stored = self._baseline if self._baseline != Baseline() else None
         return self._baseline
 

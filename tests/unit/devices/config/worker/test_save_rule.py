@@ -8,10 +8,10 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.history.model import OWN_PROCESS
 from gitops_ctl.devices.config.job import format_config_details
-from gitops_ctl.devices.config.worker.baseline import Baseline
+from gitops_ctl.devices.config.worker.baseline import Baseline, BaselineFiles
 from gitops_ctl.devices.config.worker.own_changes import select_second_nodes
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes, digest_text
 from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
 from gitops_ctl.lab.simulators.iosxe.switch import SYNC_USER, Fault
 from tests.support.devices.config.device import native
@@ -453,3 +453,14 @@ def test_the_fields_that_are_no_longer_set_are_cleared(tmp_path):
         assert (await compare(rig), (await rig.read_status()).get("byHand")) == ("InSync", None)
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_the_stored_digests_have_a_key(tmp_path, monkeypatch):
+    stored = []
+    monkeypatch.setattr(BaselineFiles, "write", lambda _files, _device, baseline, **_options: stored.append(baseline))
+    run_with_worker(tmp_path, start)
+
+    written = next(baseline for baseline in stored if baseline.write)
+    digests = {*written.nodes.values(), *written.write.values.values()}
+    assert len(written.write.values) == 2
+    assert digests.isdisjoint({digest_text("", b""), digest_text("users-10", b"")})
