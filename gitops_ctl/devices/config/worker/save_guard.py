@@ -133,7 +133,7 @@ class SaveGuard:
     async def note_locked_read(self, session: ConfigSession, whole: Payload | None) -> None:
         """Judge all of running under the device's lock, before the edit."""
         if self._has_startup:
-            await self._note_read(whole, await read_flag(session), is_written=True)
+            await self._note_read(whole, await read_flag(session), is_written=True, is_locked=True)
 
     def require_savable(self, comparison: DeviceComparison, trigger: Trigger) -> None:
         """Raise PlanOutdated if the read under the lock has shown that a new login or secret has to wait."""
@@ -232,7 +232,9 @@ class SaveGuard:
 
     # The rule
 
-    async def _note_read(self, whole: Payload | None, flag: _Flag, *, is_written: bool) -> None:
+    async def _note_read(
+        self, whole: Payload | None, flag: _Flag, *, is_written: bool, is_locked: bool = False
+    ) -> None:
         """Judge a read with the flag that followed it. With `is_written`, what the plan overwrites holds nothing."""
         baseline = await self._load()
         digest = self._digest(whole)
@@ -244,6 +246,12 @@ class SaveGuard:
             nodes = await self._digest_nodes(whole, digest, baseline)
             await self._keep(Baseline(nodes=nodes, digest=digest, parser=self._parser, has_flag=has_flag))
         elif baseline.nodes is None or (has_flag and digest == baseline.digest and not baseline.explains_flag):
+            # Without the lock, a trial may have come between the read and the flag. The next read would show it.
+            by_hand = self._store.status.by_hand
+            is_repeated = flag.is_complete and by_hand is not None and by_hand.unsaved == (UNKNOWN_CHANGE,)
+            if baseline.nodes is not None and not (is_locked or is_repeated):
+                self._set_status(unsaved=(UNKNOWN_CHANGE,))
+                return
             await self._keep(Baseline(has_flag=has_flag))
 
         trials = await self._list_trials(whole, is_written=is_written)

@@ -10,7 +10,9 @@ from gitops_ctl.devices.config.history.model import OWN_PROCESS
 from gitops_ctl.devices.config.job import format_config_details
 from gitops_ctl.devices.config.worker.baseline import Baseline, BaselineFiles
 from gitops_ctl.devices.config.worker.own_changes import select_second_nodes
+from gitops_ctl.devices.config.worker.save_guard import SaveGuard
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.worker.startup import read_flag
 from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes, digest_text
 from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
 from gitops_ctl.lab.simulators.iosxe.switch import SYNC_USER, Fault
@@ -464,3 +466,24 @@ def test_the_stored_digests_have_a_key(tmp_path, monkeypatch):
     digests = {*written.nodes.values(), *written.write.values.values()}
     assert len(written.write.values) == 2
     assert digests.isdisjoint({digest_text("", b""), digest_text("users-10", b"")})
+
+
+def test_a_trial_between_a_read_and_the_flag_is_named_and_can_be_taken_back(tmp_path, monkeypatch):
+    async def scenario(rig):
+        async def type_first(session):
+            monkeypatch.undo()
+            type_by_hand(rig, *TRIAL)
+            return await read_flag(session)
+
+        await start(rig)
+        monkeypatch.setattr("gitops_ctl.devices.config.worker.save_guard.read_flag", type_first)
+        monkeypatch.setattr(SaveGuard, "_is_read_due", lambda _guard: True)
+        await rig.request()
+        await compare(rig)
+        assert await list_trials(rig) == ["vlan vlan-list 99"]
+
+        type_by_hand(rig, "no vlan 99")
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario)
