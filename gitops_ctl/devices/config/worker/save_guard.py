@@ -277,8 +277,8 @@ class SaveGuard:
             return (UNKNOWN_CHANGE,)
         digest = self._digest(whole)
         if digest == baseline.digest:
-            baseline = replace(baseline, nodes=await self._digest_nodes(whole, digest, baseline), parser=self._parser)
-            await self._keep(replace(baseline, foreign=frozenset(), removed=frozenset()), is_stored=False)
+            current = replace(baseline, nodes=await self._digest_nodes(whole, digest, baseline), parser=self._parser)
+            await self._keep(replace(current, foreign=frozenset(), removed=frozenset()), is_stored=False)
             return ()
 
         # Our own changes, and what follows from them.
