@@ -69,6 +69,12 @@ def _is_encrypted_password(path: NodePath, written: Collection[NodePath], runnin
     return node.secret or (node.value == "7" and parent is not None and has_secret(parent))
 
 
+def _is_left_without_priority(path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:
+    """A VLAN has an entry under `spanning-tree` only while it has a priority."""
+    is_entry = _list_names(path) == ("spanning-tree", "vlan")
+    return is_entry and (*path, ("priority",)) in written and find_descendant(running, path) is None
+
+
 def _list_names(path: NodePath) -> tuple[str, ...]:
     return tuple(node_id[0] for node_id in path)
 
@@ -79,4 +85,5 @@ SIDE_EFFECTS: Final = (
     _is_dropped_from_interface,
     _is_copied_to_member,
     _is_encrypted_password,
+    _is_left_without_priority,
 )
