@@ -11,7 +11,13 @@ from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfReply, SshEndpoint, UnusableResponse
+from gitops_ctl.devices.access.netconf.client import (
+    NetconfLimits,
+    NetconfReply,
+    NetconfSession,
+    SshEndpoint,
+    UnusableResponse,
+)
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_reply
 from gitops_ctl.devices.access.shell import ScpRefused
 from gitops_ctl.lab.simulators.iosxe import flash
@@ -84,6 +90,8 @@ class DirectSession:
         self._wire = _Wire()
         self._waited: list[float] = []
         self._responder = OperationalSession(device, self._wire, now=device.now, sleep=self._waited.append)
+
+    offers = NetconfSession.offers
 
     async def get(self, *trees: etree._Element) -> NetconfReply:
         return await self._read(etree.Element(f"{BASE}get"), trees)
