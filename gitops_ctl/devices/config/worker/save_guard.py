@@ -159,7 +159,6 @@ class SaveGuard:
         if self._next_write is not None:
             baseline = await self._load()
             await self._keep(replace(baseline, write=self._next_write, explains_flag=True))
-            self._owns_next_read = not baseline.has_flag  # there, no `write memory` could end a hold for a side effect
             self._next_write = None
 
     async def note_cli_start(self, block_id: str) -> None:

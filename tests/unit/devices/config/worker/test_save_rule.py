@@ -372,13 +372,16 @@ def test_without_the_flag_a_request_ends_the_hold_that_has_asked_for_it(tmp_path
     run_with_worker(tmp_path, scenario, history_sessions=1)
 
 
-def test_without_the_flag_an_unknown_side_effect_is_saved(tmp_path, monkeypatch):
+def test_without_the_flag_a_trial_during_the_write_is_held_until_a_request(tmp_path, monkeypatch):
     remove_flag(monkeypatch)
 
     async def scenario(rig):
         await start(rig)
         type_once_unlocked(rig, "vlan 51")
         await rig.declare(build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+        await rig.request()
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20, 51})
 
     run_with_worker(tmp_path, scenario)
