@@ -133,6 +133,8 @@ def build_devices():
     devices[ROUTER] = SimulatedRouter(ROUTER, serial=f"FOC-{ROUTER}")
     for name, device in devices.items():
         device.edit((STATE / "running" / f"{name}.xml").read_text())
+    for name in SWITCHES:
+        devices[name].save()  # as the release had left them
     return devices
 
 

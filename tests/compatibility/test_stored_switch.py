@@ -119,7 +119,14 @@ def test_a_removal_from_git_removes_exactly_what_the_release_owned(volume):
 def test_an_unfinished_write_is_finished_and_keeps_its_ownership(volume, step, away_s, result, edits):
     async def scenario(rig):
         spec = await resume(rig, step, away_s=away_s)
-        status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=200)
+
+        # That release kept no saved read, so nothing tells its unsaved write from a trial.
+        if result == "Applied" and step != "Editing":
+            await rig.wait_for_reason("UnsavedChangeByHand", within_s=200)
+            assert rig.read_vlans("startup") == OLD
+            rig.switch.save()
+
+        status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=400)
         assert (status["outcome"]["generation"], status["outcome"]["result"]) == (2, result)
         assert rig.read_vlans() == rig.read_vlans("startup") == (NEW if result == "Applied" else OLD)
         assert (rig.switch.has_pending_commit(), await rig.read_holder(), "attempt" in status) == (False, None, False)
