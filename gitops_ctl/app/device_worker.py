@@ -248,6 +248,7 @@ class NetworkPlane:
         if commands is not None:
             self._parts.append(self._build_diagnostics(config_deps, commands))
         worker.on_new_login = self.configs.retry_device
+        worker.on_devices = self.configs.remove_unused_baselines
         worker.fetch_secrets = self.configs.fetch_secrets
         if deps.accounts is not None:
             deps.accounts.check_device = self.configs.check_device

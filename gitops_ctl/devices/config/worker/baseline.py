@@ -4,6 +4,7 @@ It is the only evidence for a save. It has a file of its own, because an empty h
 """
 
 import hmac
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
@@ -60,6 +61,12 @@ class BaselineFiles:
 
     def has(self, device: str) -> bool:
         return (self._directory / device).exists()
+
+    def remove_if(self, is_gone: Callable[[str], bool]) -> None:
+        for path in self._directory.glob("*"):
+            if is_gone(path.name):
+                with log_and_suppress(OSError, action="remove the baseline", device=path.name):
+                    path.unlink(missing_ok=True)
 
     def write(self, device: str, baseline: Baseline, *, chassis: str, key: bytes) -> None:
         with log_and_suppress(OSError, action="store the baseline", device=device):

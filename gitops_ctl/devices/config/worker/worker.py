@@ -162,6 +162,12 @@ class ConfigWorker:
         if self._recorder is not None:
             self._recorder.retry(device.name)
 
+    def remove_unused_baselines(self) -> None:
+        """Remove the baselines of the devices that are deleted or released. Other workers may share the volume."""
+        worker = self._deps.worker
+        served = {name for name, _ in self._deps.devices.list_served()}
+        self._deps.baselines.remove_if(lambda name: worker.share.has(name) and name not in served)
+
     async def fetch_secrets(self, device: str) -> list[str]:
         """Return the values that the device's configurations take or took from Secrets; raises GitopsError."""
         return list((await self.fetch_origins(device)).values)

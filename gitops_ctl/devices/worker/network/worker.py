@@ -51,6 +51,9 @@ class NetworkWorker:
         """Build the informers without starting them. Without an executor, the worker runs no upgrades."""
         self.on_new_login: Callable[[NamespacedName], None] = lambda _device: None
         """Called when a changed Secret has replaced the NETCONF login of a device."""
+        self.on_devices: Callable[[], None] = lambda: None
+        """Called when the devices are first listed, and after one has gone."""
+        self._is_listed = False
         self._deps = deps
         self._executor = executor
         self._informers = {
@@ -157,6 +160,9 @@ class NetworkWorker:
         Also tell the spool which images are still needed, and drop image check results that are not.
         """
         devices = {key for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)}
+        if not (self._is_listed and devices.issuperset(self._device_tasks.keys)):
+            self._is_listed = True
+            self.on_devices()
         for key in set(self._device_tasks.keys) - devices:
             await self._device_tasks.cancel(key)
             del self._devices[key]
