@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from enum import StrEnum
+from enum import Enum, StrEnum, auto
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject
@@ -70,6 +70,15 @@ class StepRecord:
     def is_start(self) -> bool:
         """True if this record says that the application was seen running. `at` is then the time of its start."""
         return self.outcome is AppStepOutcome.DONE and self.step not in FILE_STEPS
+
+
+class SaveResult(Enum):
+    """What became of the save after an application's edit."""
+
+    SENT = auto()
+    HELD = auto()
+    WITH_FOREIGN_CHANGE = auto()
+    """Someone changed the device between the reads before and after the save."""
 
 
 class AppProblem(NamedTuple):
@@ -148,6 +157,7 @@ class AppWorkload:
         spec: an AppProblem if the device must not run the Pod.
         failure: why the Pod was given up. It fails once its application is removed.
         is_ending: the application is to be removed.
+        may_have_saved_change: a save for it may have kept a change by hand.
         network: as the device has it configured; None until that is read.
     """
 
@@ -158,6 +168,7 @@ class AppWorkload:
     failure: AppProblem | None = None
     is_ending: bool = True
     was_ready: bool = False
+    may_have_saved_change: bool = False
     restarts: int = 0
     timeout_s: int = STEP_TIMEOUT_S
     network: AppNetwork | None = None

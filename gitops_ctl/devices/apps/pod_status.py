@@ -24,6 +24,8 @@ from gitops_ctl.devices.model.apps import APP_NETWORK, APP_STEP, DEVICE_CLEAN, g
 
 APP_FAILED: Final = "cisco.vk/AppFailed"
 """Pod condition that says why the Pod was given up."""
+MAYBE_SAVED: Final = "cisco.vk/MaybeSaved"
+"""Pod condition that says that a save for the Pod may have kept a change by hand."""
 _ENDED: Final = ("Succeeded", "Failed")
 TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
 _MAX_TIMEOUT_S: Final = 1800
@@ -123,6 +125,9 @@ def _build_conditions(
         conditions.pop(APP_STEP, None)
     if workload.network:
         put(APP_NETWORK, "True", *workload.network.to_condition())
+    if workload.may_have_saved_change:
+        message = "a change by hand from the moment of the save may have been saved; check the startup configuration"
+        put(MAYBE_SAVED, "True", message=message, at=now)
     if workload.failure:
         put(APP_FAILED, "True", *workload.failure)
     if isinstance(state, AppRemoved):

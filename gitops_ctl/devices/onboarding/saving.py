@@ -10,7 +10,7 @@ from gitops_ctl.devices.drivers.importing import load_importer
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.onboarding.login_gate import LoginGate
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
-from gitops_ctl.devices.worker.startup import save_if_ours
+from gitops_ctl.devices.worker.startup import read_synced, save_if_ours
 
 
 async def save_devices(devices: Sequence[OnboardedDevice], *, parallel: int) -> None:
@@ -32,7 +32,8 @@ async def _save_device(gate: LoginGate, device: OnboardedDevice) -> None:
     try:
         async with gate.open_session(device.endpoint) as opened:
             session = load_importer(facts.driver).wrap_session(opened)
-            device.is_saved = await save_if_ours(session, driver, is_as_read, device=device.name)
+            whole = await read_synced(session, driver, device=device.name)
+            device.is_saved = await save_if_ours(session, whole, is_as_read)
     except GitopsError as error:
         device.save_problem = error.message
         return

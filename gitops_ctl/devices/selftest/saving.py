@@ -22,7 +22,7 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.selftest import model
 from gitops_ctl.devices.selftest.model import SelftestVerdict
 from gitops_ctl.devices.selftest.trials import TrialWriter
-from gitops_ctl.devices.worker.startup import read_flag, save_if_ours
+from gitops_ctl.devices.worker.startup import read_flag, read_synced, save_if_ours
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
 
@@ -165,7 +165,8 @@ class SaveChecks:
             return running is not None and not device.driver.list_differences(device.running, running)
 
         async with device.connect() as session:
-            is_sent = await save_if_ours(session, device.driver, is_as_found, device=device.endpoint.name)
+            whole = await read_synced(session, device.driver, device=device.endpoint.name)
+            is_sent = await save_if_ours(session, whole, is_as_found)
         if not is_sent:
             self._report.skip((model.SAVE,), "the configuration is not as it was found")
         elif await self._read_flag():

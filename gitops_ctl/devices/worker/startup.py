@@ -21,19 +21,23 @@ async def read_flag(session: ConfigSession) -> DeviceReading[SavedConfiguration]
     return DeviceReading(SavedConfiguration(saved=False, lacks_flag=True), ("the driver cannot tell",))
 
 
+async def read_synced(session: ConfigSession, driver: ConfigDriver, *, device: str) -> Payload | None:
+    """Read all that a save would keep. Raises DeviceSyncing, or another GitopsError."""
+    with log_and_suppress(NetconfRefused, action="ask whether the device syncs", device=device):
+        if await session.read_sync_state() is not DeviceSyncState.DONE:
+            raise DeviceSyncing("the device is copying command-line changes into its datastore")
+    return await session.read("running", driver.select_all())
+
+
 async def save_if_ours(
-    session: ConfigSession, driver: ConfigDriver, is_ours: Callable[[Payload | None], Awaitable[bool]], *, device: str
+    session: ConfigSession, whole: Payload | None, is_ours: Callable[[Payload | None], Awaitable[bool]]
 ) -> bool:
-    """Read all of running, and save if `is_ours` accepts it. Return whether it is saved; raises GitopsError.
+    """Save if `is_ours` accepts `whole`, a read just after a sync. Return whether it is saved; raises GitopsError.
 
     `session` must never have held a lock, because some releases end such a session at a save. So no lock covers the
     moment between the read and the save.
     """
-    with log_and_suppress(NetconfRefused, action="ask whether the device syncs", device=device):
-        if await session.read_sync_state() is not DeviceSyncState.DONE:
-            raise DeviceSyncing("the device is copying command-line changes into its datastore")
-
-    if not await is_ours(await session.read("running", driver.select_all())):
+    if not await is_ours(whole):
         return False
     await session.save_config()
     return True

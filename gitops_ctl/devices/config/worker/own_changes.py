@@ -1,6 +1,5 @@
 """Tells by their content which differences from a baseline the worker or the device itself has made. No I/O."""
 
-import re
 from collections.abc import Collection, Mapping
 
 from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
@@ -62,9 +61,7 @@ def select_own(
     def is_caused(path: NodePath) -> bool:
         if path in baseline.foreign:  # it is older than the write, but the device may still have learned it
             return dialect.is_side_effect(path, (), running)
-        if is_named_entry(path) or _is_in_cli(path, running, write.cli):
-            return True
-        return dialect.is_side_effect(path, write.values, running)
+        return is_named_entry(path) or dialect.is_side_effect(path, write.values, running)
 
     return {path for path in changed if is_sent(path) or is_caused(path)}
 
@@ -92,25 +89,3 @@ def select_second_nodes(
         return second.values <= known.values if second.values else second.names <= known.names
 
     return {path for path in changed if path[-1][0].startswith("{") and path[:-1] in parents and is_repeat(path)}
-
-
-def _is_in_cli(path: NodePath, running: ConfigNode, text: str) -> bool:
-    """Return True if CLI blocks have the keys and the value of a node, and a word of its name. Nothing parses them."""
-    if not text:
-        return False
-
-    node = find_node(running, path, SecretMask(b""))
-    values = DifferingNode((node,)).values if node is not None and not node.children else frozenset()
-    keys = _split_words(" ".join(key for node_id in path for key in node_id[1:]))
-    words = _split_words(text)
-    if not words >= keys | _split_words(" ".join(values)):
-        return False
-
-    # A value is evidence enough for any keyword of its command. A flag or a removal has only its own name.
-    named = path if values or path[-1][1:] else path[-1:]
-    return not words.isdisjoint(_split_words(" ".join(node_id[0].rpartition("}")[2] for node_id in named)))
-
-
-def _split_words(text: str) -> set[str]:
-    """Split `Gi1/0/4` into `gi` and `1/0/4`, as a path has it."""
-    return set(re.findall(r"[^\W\d_]+|\d+(?:[./:]\d+)*", text.casefold()))

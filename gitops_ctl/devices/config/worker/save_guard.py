@@ -10,8 +10,10 @@ save too, because NETCONF hides some lines.
 
 import asyncio
 import hmac
+import math
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -25,6 +27,7 @@ from gitops_ctl.devices.config.history.model import clean_text
 from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.unsaved import UNKNOWN_CHANGE, describe_unsaved
 from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite, derive_digest_key
+from gitops_ctl.devices.config.worker.cli_changes import select_typed
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
@@ -39,7 +42,7 @@ from gitops_ctl.devices.config.worker.undeclared import DeclaredPaths
 from gitops_ctl.devices.config.worker.write_history import WriteHistory
 from gitops_ctl.devices.drivers.base import ConfigSession, digest_payload
 from gitops_ctl.devices.drivers.model import Payload
-from gitops_ctl.devices.worker.startup import DeviceSyncing, read_flag, save_if_ours
+from gitops_ctl.devices.worker.startup import DeviceSyncing, read_flag, read_synced, save_if_ours
 from gitops_ctl.devices.yang.plan.overlay import is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
@@ -50,6 +53,9 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 type _Flag = DeviceReading[SavedConfiguration]
 
+_MAX_READ_AGE_S: Final = 1.0
+"""An older read is repeated before the save, because a change by hand since then would be saved unseen."""
+
 
 class SaveGuard:
     """Judges and saves one device during one reconcile, and keeps the changes that forbid a save in `status.byHand`.
@@ -59,6 +65,7 @@ class SaveGuard:
 
     Attributes:
         history: shares the reads around a write.
+        has_startup: without it, a device keeps each change by itself.
     """
 
     def __init__(
@@ -75,7 +82,7 @@ class SaveGuard:
         self._recorder = recorder
         self._planner = planner
         self._profile = profile or store.get_profile()
-        self._has_startup = self._profile.dialect.has_startup
+        self.has_startup = self._profile.dialect.has_startup
         self._parser = f"{__version__} {self._profile!r}"
         self._name = device.context.key.name
         self._baseline: Baseline | None = None
@@ -83,14 +90,15 @@ class SaveGuard:
         self._digest_key = b""  # `_load` sets it
         self._next_write: OwnWrite | None = None
         self._blocks: dict[str, str] = {}
-        self._owns_next_read = False
+        self._locked_read: Payload | None = None
+        self._synced_read: tuple[Payload | None, float] | None = None
 
     # Before a write
 
     async def review(self, plan: PublishedPlan, comparison: DeviceComparison, trigger: Trigger) -> PublishedPlan:
         """Return a plan with what the changes by hand mean for it: no save, or no write at all."""
         changes_login = self._changes_login(comparison, trigger)
-        if not (self._has_startup and self._store.spec.write_startup):
+        if not (self.has_startup and self._store.spec.write_startup):
             self._set_status(unsaved=())
         elif self._is_read_due() or changes_login:
             # The read under the lock decides, so a failure here need not stop a comparison.
@@ -132,7 +140,8 @@ class SaveGuard:
 
     async def note_locked_read(self, session: ConfigSession, whole: Payload | None) -> None:
         """Judge all of running under the device's lock, before the edit."""
-        if self._has_startup:
+        if self.has_startup:
+            self._locked_read = whole
             await self._note_read(whole, await read_flag(session), is_written=True, is_locked=True)
 
     def require_savable(self, comparison: DeviceComparison, trigger: Trigger) -> None:
@@ -149,7 +158,7 @@ class SaveGuard:
         self, build_trees: Callable[[], tuple[ConfigNode, ConfigNode]], cli: Sequence[OutgoingCliBlock] = ()
     ) -> None:
         """Note what the write is to change, given the device's part before and after it."""
-        if self._has_startup:
+        if self.has_startup:
             await self._load()
             self._next_write = await asyncio.to_thread(lambda: describe_write(*build_trees(), key=self._digest_key))
             self._blocks = {block.id: block.content for block in cli}
@@ -162,19 +171,15 @@ class SaveGuard:
             self._next_write = None
 
     async def note_cli_start(self, block_id: str) -> None:
-        """Store the text of a CLI block that is about to be sent. Only the next read tells what it has changed.
-
-        A recovery gets the text alone: by then, a person may have typed as well.
-        """
+        """Store the text of a CLI block that is about to be sent."""
         if (text := self._blocks.pop(block_id, None)) is not None:
             baseline = await self._load()
             write = baseline.write or OwnWrite()
             await self._keep(replace(baseline, write=replace(write, cli=f"{write.cli}\n{text}")))
-            self._owns_next_read = True
 
     async def note_failed_write(self) -> None:
         """Judge what a failed write has left, and forget that write, so that it explains no later change by hand."""
-        if not self._has_startup or (await self._load()).write is None:
+        if not self.has_startup or (await self._load()).write is None:
             return
         with self._store.suppress(ConfigBlocked, InvalidSpec, action="read after the failed write"):
             await self._list_trials((await self.history.read_all()).payload)
@@ -182,12 +187,16 @@ class SaveGuard:
 
     # The save
 
+    def note_synced_read(self, whole: Payload | None) -> None:
+        """Take the transaction's last read, which the save judges if it follows at once."""
+        self._synced_read = whole, self.device.deps.worker.clock.boot_s()
+
     async def save(self, ownership: str | None = None) -> bool:
         """Save and return True, unless that could keep a trial. Raises ConfigBlocked if the save fails.
 
         `ownership` is the record after a write, if the status does not have it yet.
         """
-        if not self._has_startup:
+        if not self.has_startup:
             return True
 
         for _ in range(BUSY_POLLS):
@@ -208,8 +217,12 @@ class SaveGuard:
             self._set_status(unsaved=trials)
             return not trials
 
+        whole, read_s = self._synced_read or (None, -math.inf)
+        self._synced_read = None
         try:
-            return await save_if_ours(session, self.device.driver, is_ours, device=self._name)
+            if self.device.deps.worker.clock.boot_s() - read_s > _MAX_READ_AGE_S:
+                whole = await read_synced(session, self.device.driver, device=self._name)
+            return await save_if_ours(session, whole, is_ours)
         except DeviceSyncing:
             return None
         except NetconfRefused as refusal:
@@ -270,8 +283,6 @@ class SaveGuard:
     ) -> Sequence[str]:
         """Return the changes in a read that forbid a save. The others become a part of the baseline, in memory."""
         baseline = await self._load()
-        owns_read = self._owns_next_read
-        self._owns_next_read = False
         if baseline.nodes is None:
             return (UNKNOWN_CHANGE,)
         digest = self._digest(whole)
@@ -283,9 +294,13 @@ class SaveGuard:
         # Our own changes, and what follows from them.
         running, nodes = await self._parse(whole)
         changed = list_changed(baseline.nodes, nodes)
+        write = baseline.write
+        if write is not None and write.cli:
+            before, _ = await self._parse(self._locked_read)
+            typed = await asyncio.to_thread(select_typed, changed - baseline.foreign, write.cli, running, before)
+            values = write.values | {path: nodes.get(path) for path in typed}
+            baseline = replace(baseline, write=replace(write, values=values))
         accepted = select_own(changed, nodes, running, baseline, self._profile.dialect, key=self._digest_key)
-        if owns_read:  # all that is new since the read under the lock
-            accepted |= changed - baseline.foreign
 
         # What Git declares. That covers the device's own spelling of our values, which the ownership record has.
         declared = DeclaredPaths()
@@ -302,7 +317,7 @@ class SaveGuard:
             path for path in foreign - nodes.keys() if path in declared.planned or path in baseline.removed
         )
         baseline = replace(baseline, nodes=moved, digest="" if foreign else digest, foreign=foreign, removed=removed)
-        await self._keep(replace(baseline, explains_flag=True), is_stored=owns_read)
+        await self._keep(replace(baseline, explains_flag=True), is_stored=baseline.write != write)
         return await self._name_changes(foreign.difference(declared.planned if is_written else ()), nodes)
 
     async def _digest_nodes(self, whole: Payload | None, digest: str, baseline: Baseline) -> dict[NodePath, bytes]:

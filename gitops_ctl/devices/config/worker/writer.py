@@ -216,6 +216,9 @@ class DeviceWriter(TransactionEvents):
         if attempt.step is TransactionStep.SENDING_CLI:
             await self._saves.note_cli_start(attempt.cli_current)
 
+    def note_synced_read(self, whole: Payload | None) -> None:
+        self._saves.note_synced_read(whole)
+
     def note_line(self, line: str) -> None:
         self._transcripts.transcript.add_note(line)
 
@@ -431,6 +434,7 @@ class DeviceWriter(TransactionEvents):
                 allow_without_timer=True,
                 # What looks like drift may be the device's own form, shown only since its last sync.
                 force_sync=record.trigger == "Drift" and any(record.counts.values()),
+                shares_last_read=record.write_startup and self._saves.has_startup,
                 is_in_group=bool(record.group),
             ),
         )

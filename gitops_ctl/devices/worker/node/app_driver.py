@@ -17,6 +17,7 @@ from gitops_ctl.devices.apps.model import (
     AppStep,
     AppStepOutcome,
     AppWorkload,
+    SaveResult,
     StepRecord,
 )
 from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning, AppWait, GiveUp, plan_app
@@ -187,8 +188,12 @@ class AppRunner:
         """Save the edit of the workload's record. If someone else has changed the device since, record that it is not."""
         record = workload.record
         assert record is not None
-        if await self._supply.save(record.message):
+        result = await self._supply.save(record.message)
+        if result is SaveResult.HELD:
+            workload = replace(workload, record=replace(record, step=_WITHOUT_SAVE[record.step], message=""))
+        elif result is SaveResult.WITH_FOREIGN_CHANGE:
+            log.warning("a change by hand may have been saved", device=str(self._context.key), app=workload.name)
+            workload = replace(workload, may_have_saved_change=True)
+        else:
             return workload
-
-        record = replace(record, step=_WITHOUT_SAVE[record.step], message="")
-        return await report_state(self._client, replace(workload, record=record), _SAVING.problem)
+        return await report_state(self._client, workload, _SAVING.problem)

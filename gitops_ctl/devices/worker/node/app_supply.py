@@ -26,6 +26,7 @@ from gitops_ctl.devices.apps.model import (
     AppWorkload,
     PackageSource,
     PodInputs,
+    SaveResult,
 )
 from gitops_ctl.devices.drivers.base import CONFIG
 from gitops_ctl.devices.drivers.model import Payload
@@ -35,7 +36,7 @@ from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.device_context import DeviceWorkerDependencies
 from gitops_ctl.devices.worker.node.app_packages import PackageDownloads
 from gitops_ctl.devices.worker.secret_reader import SecretReader
-from gitops_ctl.devices.worker.startup import read_flag, save_if_ours
+from gitops_ctl.devices.worker.startup import read_flag, read_synced, save_if_ours
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP
 
@@ -127,20 +128,24 @@ class AppSupply:
             whole = await session.read("running", driver.select_all())
             return self._digest(whole) if (await read_flag(session)).value.saved else ""
 
-    async def save(self, saved_digest: str) -> bool:
-        """Save, unless the configuration has changed since `digest_saved`. Return False if it has.
+    async def save(self, saved_digest: str) -> SaveResult:
+        """Save, unless the configuration has changed since `digest_saved`, and read it again.
 
         A save that the device refuses is only logged: its flag then asks for another.
         """
         driver = require_capability(self.driver, CONFIG)
+        name = self._endpoint.name
 
         async def is_unchanged(whole: Payload | None) -> bool:
             return self._digest(whole) == saved_digest
 
-        with log_and_suppress(NetconfRefused, UnusableResponse, action="save to startup", device=self._endpoint.name):
+        with log_and_suppress(NetconfRefused, UnusableResponse, action="save to startup", device=name):
             async with driver.connect(OpenSession(self.session), self._endpoint) as session:
-                return await save_if_ours(session, driver, is_unchanged, device=self._endpoint.name)
-        return True
+                if not await save_if_ours(session, await read_synced(session, driver, device=name), is_unchanged):
+                    return SaveResult.HELD
+                if not await is_unchanged(await session.read("running", driver.select_all())):
+                    return SaveResult.WITH_FOREIGN_CHANGE
+        return SaveResult.SENT
 
     def _digest(self, whole: Payload | None) -> str:
         # It is stored on the Pod. The key keeps the Pod's readers from trying out a weak secret in the configuration.

@@ -8,9 +8,11 @@ from datetime import timedelta
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_NODE, ANNOTATION_RENAMED_FROM, NODE_WHEN_NEEDED
-from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.apps.model import NODE_LABEL
+from gitops_ctl.devices.apps.pod_status import MAYBE_SAVED
+from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.devices.model.apps import APP_HOSTING, TAINT_KEY, get_app_name, is_device_clean
 from gitops_ctl.devices.worker.network import maintenance
 from gitops_ctl.devices.worker.node.pods import PodRunner
@@ -232,6 +234,7 @@ def test_unsaved_changes_of_someone_else_are_not_saved(hosting):
     hosting(scenario, startupConfig="<saved/>")
 
 
+@pytest.mark.quick
 def test_a_trial_between_the_edit_of_a_pod_and_its_save_is_not_saved(hosting):
     async def scenario(host):
         # The lost reply leaves time between the two.
@@ -247,6 +250,24 @@ def test_a_trial_between_the_edit_of_a_pod_and_its_save_is_not_saved(hosting):
 
         await host.reach("Running")
         assert host.switch.read()["startupConfig"] == startup
+
+    hosting(scenario)
+
+
+@pytest.mark.parametrize("is_changed", [False, pytest.param(True, marks=pytest.mark.ci)])
+def test_a_change_from_the_moment_of_the_save_is_reported_on_the_pod(hosting, monkeypatch, is_changed):
+    save = IosXeSession.save_config
+
+    async def scenario(host):
+        async def change_and_save(session):
+            if is_changed:
+                host.set(runningConfig=host.switch.read()["runningConfig"].replace("</hostname>", "-trial</hostname>"))
+            await save(session)
+
+        monkeypatch.setattr(IosXeSession, "save_config", change_and_save)
+        await host.start()
+        is_reported = is_true(await host.status(), MAYBE_SAVED)
+        assert (is_reported, "-trial" in host.switch.read()["startupConfig"]) == (is_changed, is_changed)
 
     hosting(scenario)
 

@@ -6,6 +6,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.outcome import CallAccepted
 from gitops_ctl.devices.apps.model import AppResources, AppSpec, AppStep, AppWorkload
 from gitops_ctl.devices.drivers.iosxe.apps.hosting import read_inventory, send_step
+from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 
@@ -24,7 +25,10 @@ WORKLOAD = AppWorkload(name="probe", spec=SPEC)
 
 async def run_steps(session, *steps):
     for step in steps:
-        assert await send_step(session, step, WORKLOAD) == CallAccepted()
+        if step is AppStep.SAVE:
+            await IosXeSession(session).save_config()
+        else:
+            assert await send_step(session, step, WORKLOAD) == CallAccepted()
     reading = await read_inventory(session)
     assert (reading.gaps, reading.value.is_saved) == ((), True)
     return {name: (app.state, app.is_configured) for name, app in reading.value.apps.items()}

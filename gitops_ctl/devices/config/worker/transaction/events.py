@@ -26,6 +26,10 @@ class TransactionEvents(Protocol):
         """Take that read, before anything is planned or written. A GitopsError counts as the session's."""
         return
 
+    def note_synced_read(self, whole: Payload | None) -> None:
+        """Take all of running after the device's sync. The transaction sends no further read or change."""
+        return
+
     def list_secrets(self) -> Iterable[str]:
         """Return the values to redact from the device's error text."""
         return ()

@@ -246,6 +246,8 @@ class TransactionOptions:
     """Opt-in to write an edit in the modes without a rollback timer."""
     force_sync: bool = False
     """Make the device synchronize after the write, to see a form that it would otherwise show only much later."""
+    shares_last_read: bool = False
+    """After the confirm, read all of running instead of a part, for `TransactionEvents.note_synced_read`."""
     is_in_group: bool = False
     """The change waits at each stage for the others of `TransactionEvents.read_group`."""
 

@@ -255,7 +255,7 @@ class _Transaction:
                 if not await self._confirm(sender, proof):
                     return None
                 await self._unlock(change)
-                running = await self._read_after_sync()
+                running = await self._read_after_sync(change, proof)
                 edit = await self._prepare_resend(sender, change, proof, running)
 
             state.update(after_digest=running.digest)
@@ -406,7 +406,7 @@ class _Transaction:
         sender.note_confirmed()
         return is_confirmed
 
-    async def _read_after_sync(self) -> DatastoreSnapshot:
+    async def _read_after_sync(self, change: PreparedChange, proof: _Proof) -> DatastoreSnapshot:
         """Wait until the unlocked device has synchronized its datastore, and read running."""
         state = self._state
         if state.attempt.needs_sync:
@@ -415,7 +415,12 @@ class _Transaction:
             with state.suppress(NetconfRefused, action="start a sync"):
                 await self._session.start_sync()
 
-        await await_sync(state, self._session)
+        is_synced = await await_sync(state, self._session)
+        if is_synced and state.options.shares_last_read and not change.cli:
+            whole = await state.read_all(self._session)
+            if is_read_current(state.driver, proof.running.payload, state.context.filter, whole=whole):
+                state.context.events.note_synced_read(whole)
+                return proof.running
         return await state.read(self._session)
 
     async def _prepare_resend(

@@ -59,16 +59,17 @@ async def list_uncommitted(state: TransactionState, session: ConfigSession, runn
     return await asyncio.to_thread(state.driver.list_differences, running, candidate)
 
 
-async def await_sync(state: TransactionState, session: ConfigSession) -> None:
+async def await_sync(state: TransactionState, session: ConfigSession) -> bool:
     """Wait, for up to two minutes, while the device synchronizes its datastore after a write.
 
-    The caller must hold no lock, which would hold that back.
+    Return True if it says that it is done. The caller must hold no lock, which would hold the sync back.
     """
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):
         for _ in range(SYNC_POLLS):
-            if await session.read_sync_state() is not DeviceSyncState.BUSY:
-                return
+            if (sync := await session.read_sync_state()) is not DeviceSyncState.BUSY:
+                return sync is DeviceSyncState.DONE
             await state.context.clock.sleep(SYNC_POLL_S)
+    return False
 
 
 async def sync_datastore(state: TransactionState, session: ConfigSession) -> str:

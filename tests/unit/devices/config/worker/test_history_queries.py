@@ -134,7 +134,7 @@ def test_a_renamed_device_continues_its_history_and_a_retired_one_is_listed_but_
 
 
 @pytest.mark.ci
-def test_the_history_adds_no_read_to_a_write_and_spares_it_the_login_for_a_subscription(tmp_path):
+def test_the_history_adds_no_read_to_a_write_and_no_login(tmp_path):
     async def scenario(rig):
         await start(rig)
         rig.points.clear()
@@ -143,7 +143,7 @@ def test_the_history_adds_no_read_to_a_write_and_spares_it_the_login_for_a_subsc
         return [rig.points.count(f"before {name}") for name in ("get-config", "connect", "iosxeconfigs")]
 
     off, on = run_with_worker(tmp_path / "off", scenario), run(tmp_path / "on", scenario)
-    assert [added - base for base, added in zip(off, on, strict=True)] == [0, -1, 0]
+    assert [added - base for base, added in zip(off, on, strict=True)] == [0, 0, 0]
 
 
 async def test_each_of_several_workers_is_asked_once(monkeypatch):

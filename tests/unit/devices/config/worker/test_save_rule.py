@@ -11,9 +11,11 @@ from gitops_ctl.devices.config.job import format_config_details
 from gitops_ctl.devices.config.worker.baseline import Baseline, BaselineFiles
 from gitops_ctl.devices.config.worker.own_changes import select_second_nodes
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard
+from gitops_ctl.devices.config.worker.writer import DeviceWriter
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.worker.startup import read_flag
 from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes, digest_text
+from gitops_ctl.kube.resources import DEVICE as CISCO_DEVICE
 from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
 from gitops_ctl.lab.simulators.iosxe.switch import SYNC_USER, Fault
 from tests.support.devices.config.device import native
@@ -190,8 +192,10 @@ async def send_block(rig, content):
     await rig.declare(build_vlans(10), cli=[{"name": "one", "content": content}], grant=OPT_IN)
 
 
-@pytest.mark.parametrize("event", ["nothing", "refused save", "earlier trial"])
-def test_what_cli_blocks_change_is_ours_in_any_form(tmp_path, event):
+@pytest.mark.parametrize(
+    "event", ["nothing", "refused save", "earlier trial", pytest.param("trial meanwhile", marks=pytest.mark.quick)]
+)
+def test_what_cli_blocks_change_is_ours_and_nothing_else(tmp_path, event):
     lines = ("ip access-list extended WEB", "permit tcp any any eq 80", "exit", "username backup secret Example-Pass-1")
 
     async def scenario(rig):
@@ -200,11 +204,12 @@ def test_what_cli_blocks_change_is_ours_in_any_form(tmp_path, event):
             rig.switch.inject(Fault("refuse", "save-config", tag="operation-failed"))
         elif event == "earlier trial":
             type_by_hand(rig, *TRIAL)
-        type_at(rig, "after config-ios-cli-rpc", *lines)  # the simulator only keeps the text of a block
-        await send_block(rig, "\n".join(lines[:2]))
+        meanwhile = TRIAL if event == "trial meanwhile" else ()
+        type_at(rig, "after config-ios-cli-rpc", *lines, *meanwhile)  # the simulator only keeps the text of a block
+        await send_block(rig, "\n".join(lines))
 
-        if event == "earlier trial":
-            assert (await compare(rig), await list_trials(rig)) == (HELD, ["vlan vlan-list 99"])
+        if "trial" in event:
+            assert (await compare(rig), await list_trials(rig), list_saved(rig)) == (HELD, ["vlan vlan-list 99"], {10})
             type_by_hand(rig, "no vlan 99")
         assert (await compare(rig), list_saved(rig), "www" in rig.read_xml("startup")) == ("InSync", {10}, True)
 
@@ -488,5 +493,41 @@ def test_a_trial_between_a_read_and_the_flag_is_named_and_can_be_taken_back(tmp_
         type_by_hand(rig, "no vlan 99")
         await commit(rig, build_vlans(10, 20))
         assert (await compare(rig), list_saved(rig)) == ("InSync", {10, 20})
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_save_that_is_late_reads_again_and_keeps_no_trial_since_the_last_read(tmp_path, monkeypatch):
+    settle = DeviceWriter._settle_applied
+
+    async def scenario(rig):
+        async def settle_slowly(*arguments):
+            type_by_hand(rig, *TRIAL)
+            await rig.clock.sleep(2)
+            return await settle(*arguments)
+
+        await start(rig)
+        monkeypatch.setattr(DeviceWriter, "_settle_applied", settle_slowly)
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("is_stopped", [False, True], ids=["running worker", "stopped worker"])
+def test_the_baseline_goes_with_its_device(tmp_path, is_stopped):
+    async def scenario(rig):
+        await start(rig)
+        await rig.restart()
+        await rig.clock.sleep(5)
+        assert (tmp_path / "baselines" / DEVICE).exists()
+
+        if is_stopped:
+            await rig.stop()
+        await rig.admin.delete(CISCO_DEVICE.path(NAMESPACE, DEVICE))
+        if is_stopped:
+            rig.start()
+        await rig.clock.sleep(5)
+        assert list((tmp_path / "baselines").iterdir()) == []
 
     run_with_worker(tmp_path, scenario)

@@ -33,7 +33,7 @@ def list_new_entries(rig):
 @pytest.mark.parametrize(
     ("driver", "old", "new", "reads"),
     [
-        ("XE", build_vlans(10), build_vlans(10, 20), 9),
+        ("XE", build_vlans(10), build_vlans(10, 20), 8),
         ("XR", {"hostname": "old"}, {"hostname": "new"}, 8),
     ],
 )
