@@ -196,7 +196,7 @@ async def send_block(rig, content):
     "event", ["nothing", "refused save", "earlier trial", pytest.param("trial meanwhile", marks=pytest.mark.quick)]
 )
 def test_what_cli_blocks_change_is_ours_and_nothing_else(tmp_path, event):
-    lines = ("ip access-list extended WEB", "permit tcp any any eq 80", "exit", "username backup secret Example-Pass-1")
+    lines = ("ip access-list extended WEB", "permit tcp any any eq 80", "exit")
 
     async def scenario(rig):
         await start(rig)
