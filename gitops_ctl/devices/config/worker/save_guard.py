@@ -293,7 +293,8 @@ class SaveGuard:
 
         # Our own changes, and what follows from them.
         running, nodes = await self._parse(whole)
-        changed = list_changed(baseline.nodes, nodes)
+        known = baseline.nodes
+        changed = list_changed(known, nodes)
         write = baseline.write
         if write is not None and write.cli:
             before, _ = await self._parse(self._locked_read)
@@ -311,7 +312,7 @@ class SaveGuard:
         accepted |= select_second_nodes(changed - accepted, accepted, running, baseline)
         foreign = frozenset(changed - accepted)
 
-        moved = {path: value for path, value in baseline.nodes.items() if path not in accepted}
+        moved = {path: value for path, value in known.items() if path not in accepted}
         moved |= {path: nodes[path] for path in accepted if path in nodes}
         removed = frozenset(
             path for path in foreign - nodes.keys() if path in declared.planned or path in baseline.removed
