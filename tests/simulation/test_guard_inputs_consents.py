@@ -5,6 +5,7 @@ import pytest
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.campus.guarded_site import CAMERAS, GuardedSite
+from tests.support.devices.campus.network import SWITCHES
 from tests.support.devices.campus.system import open_campus_system
 from tests.support.guards.campus import INPUTS, SETTLE_S, take_away_in_turn
 from tests.support.guards.losses import delete, erase_status
@@ -88,6 +89,9 @@ def test_an_outage_and_a_halt_outlast_the_loss_of_each_input(site):
 
     take_away_in_turn(site.system, INPUTS, list_written)
 
+    # New CiscoDevices get samples only once their Nodes have a state, and new configurations wait for those.
+    site.mark_silent_nodes(SWITCHES)
+    site.system.wait(SETTLE_S)
     (failed,) = set(pair) - {halted}
     network.switches[failed].faults.clear()
     site.run("reconcile", failed)

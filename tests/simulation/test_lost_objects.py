@@ -11,11 +11,9 @@ from gitops_ctl.api.names import DEVICE_RECORDS, SYSTEM_NAMESPACE
 from gitops_ctl.devices.config.record_store import fetch_records
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
-from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.campus.guarded_site import CONSENT, CUT, GuardedSite
 from tests.support.devices.campus.network import SWITCHES
-from tests.support.devices.campus.system import NAMESPACE, mark_silent_nodes, open_campus_system
-from tests.support.simulation.loop import LoopClock
+from tests.support.devices.campus.system import NAMESPACE, open_campus_system
 
 pytestmark = [pytest.mark.simulation, pytest.mark.ci]
 
@@ -23,13 +21,6 @@ SERVER = "192.0.2.201"
 
 
 class LossySite(GuardedSite):
-    def call(self, request):
-        async def call():
-            async with direct_client(self.system.api, component="operator", clock=LoopClock()) as client:
-                return await request(client)
-
-        return self.system.loop.run_until_complete(call())
-
     def delete(self, *names):
         for name in names:
             self.call(lambda client, name=name: client.delete(IOSXE_CONFIG.path(NAMESPACE, name)))
@@ -214,7 +205,7 @@ def test_the_record_is_made_from_the_status_and_follows_a_rename_and_a_retiremen
     site.run("device", "rename", "dist-1", "north", "--keep-hostname", "--yes")
     site.finish_deletions()
     assert (site.list_waits(), site.is_cut) == ({"north": "PlanPending"}, False)
-    site.call(lambda client: mark_silent_nodes(client, ["north"]))
+    site.mark_silent_nodes(["north"])
     assert (site.list_waits(), site.is_cut) == ({"north": "ConsentRequired"}, False)
 
     site.run("device", "retire", "access-1", "--yes")

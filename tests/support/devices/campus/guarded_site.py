@@ -4,7 +4,10 @@ import json
 import re
 import subprocess
 
+from tests.doubles.apiserver.direct import direct_client
 from tests.support.devices.campus.network import ADDRESSES, SWITCHES
+from tests.support.devices.campus.system import mark_silent_nodes
+from tests.support.simulation.loop import LoopClock
 
 CAMERAS = 70
 ADD = f"switchport trunk allowed vlan add {CAMERAS}"
@@ -39,6 +42,16 @@ class GuardedSite:
         result = self.system.run(*arguments, typed=typed)
         assert result.code == code, "\n".join(self.system.transcript[-30:])
         return result.text
+
+    def call(self, request):
+        async def call():
+            async with direct_client(self.system.api, component="operator", clock=LoopClock()) as client:
+                return await request(client)
+
+        return self.system.loop.run_until_complete(call())
+
+    def mark_silent_nodes(self, names):
+        self.call(lambda client: mark_silent_nodes(client, names))
 
     def edit(self, device, text):
         ticket = self.system.checkout.parent / "ticket"
