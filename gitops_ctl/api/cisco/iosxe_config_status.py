@@ -222,6 +222,15 @@ class CommitRecord(Model):
     """`grant.releasedBy`, from when the grant was for this commit."""
 
 
+class PendingOutage(Model):
+    """An outage that a write waits for."""
+
+    commits: Annotated[tuple[CommitId, ...], Field(max_length=MAX_EARLIER_COMMITS)]
+    """The commits that would cause it, newest first."""
+    consent: Annotated[str, Field(max_length=128 * 1024)] = ""
+    """The consent that this configuration has to give, if any."""
+
+
 class Grant(Model):
     """The manager's decision on whether the worker may write one generation to the device."""
 
@@ -266,6 +275,8 @@ class Grant(Model):
     """Set if the write waits for a consent to an outage: the commits that would cause it, newest first."""
     waits_behind: bool | None = None
     """This spec came after those commits, and only waits because its write would carry them along."""
+    pending_outage: PendingOutage | None = None
+    """Set instead of `outageCommits` while the reason is another wait, such as a pause or a device that is off."""
     due_consents: DueConsents | None = None
     """The consents that the write waits for. `status.verdict.consents` repeats them."""
     wait_reason: Reason | None = None

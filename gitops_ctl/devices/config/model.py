@@ -16,11 +16,13 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     GrantedConsent,
     GrantState,
     Outcome,
+    PendingOutage,
     PublishedPlan,
     Resumption,
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core import canonical
@@ -177,6 +179,15 @@ class ConfigState:
     def base_commit(self) -> str:
         """The commit whose spec the device is taken to have; empty before the first grant."""
         return self.applied_commit or (self.grant.base_commit if self.grant else None) or ""
+
+    @property
+    def stored_outage(self) -> PendingOutage | None:
+        """The outage that holds it by the stored grant, whichever reason that shows."""
+        grant = self.grant
+        if grant is None or not grant.outage_commits:
+            return grant.pending_outage if grant else None
+        due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
+        return PendingOutage(commits=grant.outage_commits, consent=next(due, ""))
 
     @property
     def is_granted(self) -> bool:

@@ -62,12 +62,13 @@ def read_live_status(config: JsonObject) -> SwitchStatus:
     state = read_state(config)
     # A switch may be held for the outage of another. To write its valid consent anew would make a revert conflict.
     due = state.grant.due_consents if state.grant else None
-    asked = next((consent.value for consent in due or () if consent.annotation == ANNOTATION_ALLOW_OUTAGE), None)
+    is_asked = any(consent.annotation == ANNOTATION_ALLOW_OUTAGE for consent in due or ())
+    outage = state.stored_outage
     return structs.replace(
         read_status(state),
-        void_consent=None if asked is None else get_consent(config),
-        held_commits=tuple((state.grant.outage_commits if state.grant else None) or ()),
-        due_consent=asked or "",
+        void_consent=get_consent(config) if is_asked else None,
+        held_commits=outage.commits if outage else (),
+        due_consent=outage.consent if outage else "",
     )
 
 

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -106,11 +105,12 @@ class KeptHolds:
         """Take the stored holds that the judge no longer finds. The ports of any device may have been their cause."""
         self._has_read_grants = True
         for config, _ in members:
-            grant = config.grant
-            if grant is None or not grant.outage_commits or config.key.name in judged.holds:
+            stored = config.stored_outage
+            found = judged.holds.get(config.key.name)
+            if stored is None or (found and found.commits):
                 continue
-            due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
-            hold = OutageHold("", grant.outage_commits, next(due, ""), is_behind=bool(grant.waits_behind))
+            is_behind = bool(config.grant and config.grant.waits_behind)
+            hold = OutageHold("", stored.commits, stored.consent, is_behind=is_behind)
             ports = {(device, _PORTS) for device in judged.samples}
             self._held.setdefault(hold.commits, _HeldCommits(evidence=ports)).holds[config.key.name] = hold
 

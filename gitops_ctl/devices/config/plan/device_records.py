@@ -10,9 +10,7 @@ from typing import Any
 
 from msgspec import Struct, structs
 
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
-from gitops_ctl.api.fields import DueConsent
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt, PendingOutage
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig
@@ -28,7 +26,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
         source, file, device: where Git last declared it, and for which CiscoDevice.
         replacement: that of the last object whose device has had a spec; None if it was only compared so far.
         is_held: its next write waits for the consent `after-restore`.
-        outage_commits, outage_consents: those fields of its grant, while it is held for an outage.
+        outage_commits, outage_consent: those of the outage that holds it.
         halts: its last failure, and the one that halts it.
     """
 
@@ -39,7 +37,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
     replacement: int | None = None
     is_held: bool = False
     outage_commits: tuple[str, ...] = ()
-    outage_consents: tuple[dict[str, Any], ...] = ()
+    outage_consent: str = ""
     halts: tuple[dict[str, Any], ...] = ()
 
     def list_halts(self) -> list[Halt]:
@@ -60,11 +58,11 @@ def resume_config(config: ConfigState, record: DeviceRecord | None) -> ConfigSta
         return config
 
     grant = config.grant or Grant(generation=0, state="Waiting", reason=GrantReason.PLAN_PENDING.value)
+    outage = PendingOutage(commits=record.outage_commits, consent=record.outage_consent)
     known = {
         "base_commit": record.commit,
         "halt": grant.halt or next((halt for halt in record.list_halts() if not halt.secret), None),
-        "outage_commits": record.outage_commits or None,
-        "due_consents": tuple(map(DueConsent.model_validate, record.outage_consents)) or None,
+        "pending_outage": outage if outage.commits else None,
         "restore": "Held" if record.is_held else grant.restore,
     }
     # The earlier grant is not the stored one, so its generation must not be current.
@@ -105,8 +103,7 @@ def build_record(
     if earlier is not None and config.resumes:
         halts = _keep_newest([*earlier.list_halts(), *halts])
 
-    outage_commits = (config.grant.outage_commits if config.grant else None) or ()
-    consents = (config.grant.due_consents if config.grant and outage_commits else None) or ()
+    outage = config.stored_outage
     written_chassis = earlier.replacement if earlier is not None else None
     return DeviceRecord(
         commit=config.base_commit,
@@ -115,8 +112,8 @@ def build_record(
         device=config.device.name,
         replacement=config.replacement if config.applied_commit else written_chassis,
         is_held=config.grant is not None and config.grant.restore == "Held",
-        outage_commits=outage_commits,
-        outage_consents=tuple(dict(item.to_dict()) for item in consents if item.annotation == ANNOTATION_ALLOW_OUTAGE),
+        outage_commits=outage.commits if outage else (),
+        outage_consent=outage.consent if outage else "",
         halts=tuple(dict(halt.to_dict()) for halt in halts),
     )
 

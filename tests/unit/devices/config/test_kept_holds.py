@@ -1,5 +1,6 @@
 """An outage stays held while a sample that it was judged from is missing."""
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 
@@ -8,7 +9,7 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
-from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
+from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold, WriteWindow
 from gitops_ctl.devices.config.outages.kept import JudgedNetwork, KeptHolds
 from gitops_ctl.devices.config.plan.device_records import build_record, resume_config
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
@@ -28,7 +29,7 @@ SILENT = SAMPLES | {"access": DeviceSample()}
 
 def keep(kept, holds, harmful, samples, *, grant=None):
     declared = DeclaredConfig(spec_digest="sha256:2", commit="d" * 40)
-    members = [(SimpleNamespace(key=key(name), grant=grant, resumes=None), declared) for name in HOLDS]
+    members = [(replace(config, grant=grant), declared) for config in Fleet(HOLDS).configs.values()]
     return kept.keep(JudgedNetwork(holds, harmful, samples), members, behind=members)
 
 
@@ -76,11 +77,14 @@ def test_a_new_object_waits_for_samples_that_may_have_been_lost_with_its_hold(re
     assert bool(kept.wait_for_samples(judged, behind, start + timedelta(minutes=minutes))) == is_waiting
 
 
-def test_a_hold_that_only_the_record_has_is_kept_until_the_samples_are_back():
+@pytest.mark.parametrize("reason", ["ConsentRequired", "WritesPaused"])
+def test_a_hold_that_only_the_record_has_is_kept_until_the_samples_are_back(reason):
     fleet = Fleet(["dist"])
+    if reason == "WritesPaused":
+        fleet.windows = {key("dist"): WriteWindow("paused", hold_reason=reason)}
     fleet.declare("dist", source=key("repository"), device="dist")
     fleet.outages = {key("dist"): OutageHold("an outage", (FIRST,), "access:vlan-10; spec sha256:1; after 1")}
-    assert fleet.reconcile() == ["ConsentRequired"]
+    assert fleet.reconcile() == [reason]
     declared = fleet.declarations[key("dist")]
     record = build_record(fleet.configs["dist"], declared, None)
 
