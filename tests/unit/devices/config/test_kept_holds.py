@@ -9,7 +9,7 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
-from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold, WriteWindow
+from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
 from gitops_ctl.devices.config.outages.kept import JudgedNetwork, KeptHolds
 from gitops_ctl.devices.config.plan.device_records import build_record, resume_config
 from gitops_ctl.devices.consequences.cabling import DeviceSample, PortNeighbor
@@ -77,11 +77,10 @@ def test_a_new_object_waits_for_samples_that_may_have_been_lost_with_its_hold(re
     assert bool(kept.wait_for_samples(judged, behind, start + timedelta(minutes=minutes))) == is_waiting
 
 
-@pytest.mark.parametrize("reason", ["ConsentRequired", "WritesPaused"])
+@pytest.mark.parametrize("reason", ["ConsentRequired", "WriteInterrupted"])
 def test_a_hold_that_only_the_record_has_is_kept_until_the_samples_are_back(reason):
     fleet = Fleet(["dist"])
-    if reason == "WritesPaused":
-        fleet.windows = {key("dist"): WriteWindow("paused", hold_reason=reason)}
+    fleet.set("dist", is_lost=reason == "WriteInterrupted")
     fleet.declare("dist", source=key("repository"), device="dist")
     fleet.outages = {key("dist"): OutageHold("an outage", (FIRST,), "access:vlan-10; spec sha256:1; after 1")}
     assert fleet.reconcile() == [reason]
