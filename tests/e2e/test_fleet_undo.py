@@ -41,7 +41,7 @@ async def test_the_switches_go_back_in_reverse_order_and_the_merged_revert_write
             switch.network.changed = changed
 
         demo.repository.replace("network/data/routing.nac.yaml", {"remote_as: 64500": "remote_as: 64050"})
-        scenario.resolve("--checks", "undo-fleet")
+        scenario.resolve("--checks", "undo-fleet", "--outages", "report")  # so that the mistake reaches the switches
         for name in demo.switches:
             checks = {"mode: undo-fleet\n": "mode: undo-fleet\n    settleSeconds: 1\n"}
             demo.repository.replace(f"clusters/campus/configs/{name}.yaml", checks)
