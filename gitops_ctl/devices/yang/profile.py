@@ -30,7 +30,6 @@ from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 if TYPE_CHECKING:
     from gitops_ctl.devices.consequences.switch import Switch
-    from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
     from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
@@ -226,10 +225,6 @@ class Dialect:
     def add_hidden_ports(self, configuration: JsonObject, hidden: Mapping[str, JsonObject]) -> JsonObject:
         """Hook to give `read_switch` the settings of ports that are among a device's facts. Default: none are."""
         return configuration
-
-    def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterable[UnjudgedEdit]:
-        """Hook for the parts of an edit that can disturb traffic, and that `read_switch` leaves out. Default: none."""
-        return ()
 
     def suggest_removal(self, removal: str) -> str:
         """Return the hint for a key that cannot be written: the advice `removal`, and another way to configure it.

@@ -5,10 +5,9 @@ On such a text, `no vlan 20` or `switchport access vlan 1` can look like no chan
 
 import re
 from collections.abc import Iterable
-from fnmatch import fnmatchcase
 from typing import Final
 
-from gitops_ctl.devices.drivers.iosxe.config.summary.quiet_keys import HARMLESS
+from gitops_ctl.devices.consequences.removals.keys import ALL_HARMLESS, has_key
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import Step
 from gitops_ctl.devices.yang.data.tree import DataKey
 
@@ -39,4 +38,4 @@ def _format_key(key: DataKey) -> str:
 
 
 def _is_harmless_key(key: str) -> bool:
-    return any(fnmatchcase(f"{key}.", f"{pattern}.*") for row in HARMLESS.values() for pattern in row.split())
+    return has_key(ALL_HARMLESS, key)

@@ -7,7 +7,6 @@ from typing import Any, Final
 
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
 from gitops_ctl.devices.consequences.switch import Switch
-from gitops_ctl.devices.consequences.unjudged import UnjudgedEdit
 from gitops_ctl.devices.drivers.iosxe.config.commands import render_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import VOCABULARY
 from gitops_ctl.devices.drivers.iosxe.config.facts import (
@@ -39,7 +38,6 @@ from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_prioriti
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.drivers.iosxe.config.stopped_vlans import list_stopped_vlans
 from gitops_ctl.devices.drivers.iosxe.config.summary.switch import read_switch
-from gitops_ctl.devices.drivers.iosxe.config.summary.unjudged import list_unjudged
 from gitops_ctl.devices.drivers.iosxe.config.unknown_trunks import (
     describe_trunk_edits,
     mark_partial_lists,
@@ -143,9 +141,6 @@ class _IosXeDialect(Dialect):
 
     def add_hidden_ports(self, configuration: JsonObject, hidden: Mapping[str, JsonObject]) -> JsonObject:
         return add_hidden_ports(configuration, hidden)
-
-    def list_unjudged(self, before: JsonObject, after: JsonObject) -> Iterator[UnjudgedEdit]:
-        return list_unjudged(before, after)
 
     def describe_type(self, path: str, leaf: YangNode) -> str:
         is_number = _is_interface_id(path) and any(member.patterns for member in leaf.type)
