@@ -32,10 +32,11 @@ class Borders:
 
     @cached_property
     def _next_hops(self) -> Set[int]:
-        """The addresses that no managed device has, and that a route, a default gateway or a DHCP pool names."""
+        """The addresses that no managed device has, and that a route, BGP, a default gateway or a pool names."""
         named: set[int] = set()
         for switch in self._segments.network.switches.values():
             named.update(route.next_hop for route in switch.forwarding.static_routes)
+            named.update(peer.address for process in switch.forwarding.bgp for peer in process.peers)
             named.update(map(parse_address, (switch.routing.default_gateway, *switch.dhcp.routers)))
         return {address for address in named if address and not self.is_managed(address)}
 

@@ -8,14 +8,22 @@ from msgspec.structs import replace
 
 from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.model import Cause, Fault
+from gitops_ctl.devices.consequences.routing.bgp_routes import Session
 from gitops_ctl.devices.consequences.routing.delivery import Outcome
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork, Target
-from gitops_ctl.devices.consequences.routing.hops import PathEnd
+from gitops_ctl.devices.consequences.routing.hops import Evidence, PathEnd
 from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Speaker, list_refusals
 from gitops_ctl.devices.consequences.routing.segments import Attachment, is_router
-from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix, Process, StaticRoute
+from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, BgpProcess, Prefix, Process, StaticRoute
 
 _MAX_CAUSES: Final = 8
+_PEER_SETTINGS: Final = {
+    "gets_default": "default-originate",
+    "sets_next_hop": "next-hop-self",
+    "is_client": "route-reflector-client",
+    "accepts_loops": "allowas-in",
+    "overrides_as": "as-override",
+}
 _Key = tuple[str, str]
 
 
@@ -55,9 +63,73 @@ class Differences:
             *(cause for pair in sorted(crossed) for cause in self._explain_pair(*pair)),
             *(cause for key in sorted(exits) for cause in self._explain_exit(key)),
             *disturbed,
+            *(edit.cause for edit in self._bgp_edits if any(_may_route(edit.prefix, target) for target in targets)),
             *(edit.cause for edit in self.route_edits if is_relevant(edit)),
         ]
         return list(dict.fromkeys(causes))[:_MAX_CAUSES]
+
+    def explain_announcement(self, address: int) -> list[Cause]:
+        """Return the edits that can keep the route to an address from a BGP neighbor."""
+        edits = (*self._bgp_edits, *self.route_edits)
+        causes = [
+            edit.cause for edit in edits if edit.prefix is None or (edit.prefix.length and edit.prefix.has(address))
+        ]
+        if not causes:
+            causes += (cause for _, own in self.lost_neighbors for cause in own)
+            causes += self._lost_interfaces.values()
+        return list(dict.fromkeys(causes))[:_MAX_CAUSES]
+
+    @cached_property
+    def lost_sessions(self) -> Sequence[tuple[Session, Sequence[Cause]]]:
+        """The BGP sessions that end, or whose unmanaged neighbor may no longer accept them, with the reasons."""
+        found = []
+        for key, old in self._before.sessions.items():
+            new = self._after.sessions.get(key)
+            if new is None or old.belief.evidence > new.belief.evidence == Evidence.GUESSED:
+                found.append((old, self._explain_lost_session(old)))
+        return found
+
+    def _explain_lost_session(self, old: Session) -> Sequence[Cause]:
+        segments = self._before.segments
+        ends = (item for address in (old.source, old.peer.address) for item in segments.by_address.get(address, ()))
+        places = dict.fromkeys(item.key for item in (*ends, *(hop.out for hop in old.hops)) if item)
+        if down := [self._lost_interfaces[key] for key in places if key in self._lost_interfaces]:
+            return down
+
+        faults = self._after.bgp.faults if self._after.bgp else {}
+        causes = []
+        for key in filter(None, (old.key, old.far)):
+            router, _ = key
+            if key in faults:
+                causes.append(faults[key])
+            elif key not in self._after.sessions and router.device in self._change.edited:
+                causes.append(
+                    _blame(router.device, "/routing/bgp", f"no longer has its {self._before.sessions[key].peer}")
+                )
+        if (new := self._after.sessions.get(old.key)) is not None:
+            causes.append(
+                _blame(old.router.device, new.peer.pointer, f"changes a setting that must fit its {old.peer}")
+            )
+
+        # A session also ends with the route to its neighbor.
+        addresses = (old.source, old.peer.address)
+        causes += (
+            cause for prefix, cause in self.route_edits if prefix and prefix.length and any(map(prefix.has, addresses))
+        )
+        causes += (cause for item, own in self.lost_neighbors if item.own.attachment.key in places for cause in own)
+        causes += (cause for key in places for cause in self._explain_exit(key))
+        edited = [cause for cause in dict.fromkeys(causes) if cause.device in self._change.edited]
+        return edited or [*causes, *self._lost_interfaces.values()][:_MAX_CAUSES]
+
+    @cached_property
+    def _bgp_edits(self) -> Sequence[RouteEdit]:
+        edits = [RouteEdit(None, cause) for _, causes in self.lost_sessions for cause in causes]
+        for device in self._change.edited:
+            renewed = {item.vrf: item for item in self._after.network.switches[device].forwarding.bgp}
+            for process in self._before.network.switches[device].forwarding.bgp:
+                if process.vrf in renewed:
+                    edits += _list_bgp_edits(device, process, renewed[process.vrf])
+        return edits
 
     def explain_withdrawals(self, outcomes: Sequence[Outcome]) -> list[Cause]:
         """Return the edits by which a router on some paths stops announcing a route to one of their ends."""
@@ -296,3 +368,31 @@ def _list_process_edits(device: str, old: Process, new: Process) -> Iterator[Rou
         yield RouteEdit(None, _blame(device, new.pointer, f"changes the distance of {new.name}"))
     if new.restriction and new.restriction != old.restriction:
         yield RouteEdit(None, _blame(device, new.pointer, f"gets {new.restriction} in {new.name}"))
+
+
+def _list_bgp_edits(device: str, old: BgpProcess, new: BgpProcess) -> Iterator[RouteEdit]:
+    for prefix, _ in sorted(
+        {*old.networks, *old.aggregates} - {*new.networks, *new.aggregates}, key=lambda item: item[0]
+    ):
+        yield RouteEdit(prefix, _blame(device, new.pointer, f"changes or loses its line for {prefix} in BGP"))
+    for prefix, _ in sorted(set(new.aggregates) - set(old.aggregates)):
+        yield RouteEdit(prefix, _blame(device, new.pointer, f"gets the aggregate {prefix}"))
+    for source, policies in old.redistributed.items():
+        if new.redistributed.get(source) != policies:
+            yield RouteEdit(
+                None, _blame(device, new.pointer, f"changes or loses `redistribute {source.lower()}` in BGP")
+            )
+    if old.originates_default and not new.originates_default:
+        yield RouteEdit(DEFAULT_ROUTE, _blame(device, new.pointer, "loses `default-information originate` in BGP"))
+
+    earlier = {peer.address: peer for peer in old.peers}
+    for peer in new.peers:
+        was = earlier.get(peer.address, peer)
+        for word, policies, known in (("from", peer.inbound, was.inbound), ("to", peer.outbound, was.outbound)):
+            if edited := [item.name for item in policies if item not in known]:
+                yield RouteEdit(
+                    None, _blame(device, peer.pointer, f"filters other routes {word} its {peer} by the {edited[0]}")
+                )
+        for setting, words in _PEER_SETTINGS.items():
+            if getattr(was, setting) and getattr(was, setting) != getattr(peer, setting):
+                yield RouteEdit(None, _blame(device, peer.pointer, f"changes or loses `{words}` for its {peer}"))

@@ -59,6 +59,17 @@ def judge_edges(before: HostNeeds, after: HostNeeds) -> Loss | None:
     return loss if loss and after.may_leave else None
 
 
+def list_outside_addresses(hosts: HostNeeds) -> list[int] | None:
+    """Return an address of each NAT pool that some hosts get; None unless they are translated on all their ways out."""
+    if not any(item.forwarding.nat_rules for item in hosts.state.network.switches.values()):
+        return None
+    exits = _find_exits(hosts, hosts).values()
+    if not exits or not all(item.translated for item in exits):
+        return None
+    rules = (rule for item in exits for rule, _, _ in list_translations(item.switch, item.interface, item.requests))
+    return [first for rule in rules for first, _ in rule.addresses]
+
+
 def _find_exits(hosts: HostNeeds, kept: HostNeeds) -> Mapping[_Key, _Exit]:
     # No host has the first or the last address of a subnet, or that of a gateway.
     own = (kept.subnet.first, kept.subnet.last, *(ip for item in kept.gateways for ip in item.addresses))

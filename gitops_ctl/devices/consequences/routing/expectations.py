@@ -10,6 +10,7 @@ from gitops_ctl.api.cisco.device_status import MAX_NEEDS
 from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.routing import host_needs
+from gitops_ctl.devices.consequences.routing.bgp_sessions import route_network
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.losses import MAX_ROUTERS
@@ -69,8 +70,8 @@ def plan_expectations(
     routers = [name for name, switch in change.before.switches.items() if is_router(switch)]
     edited = [name for name in routers if name in change.edited]
     if needs and (named or edited) and len(routers) <= MAX_ROUTERS:
-        before = RoutedNetwork(change.before)
-        after = RoutedNetwork(change.after, before)
+        before = route_network(change.before)
+        after = route_network(change.after, before)
         lost = _compare(before, after, list(needs))
         gone = before.segments.by_router.keys() - after.segments.by_router.keys()
         for need, device in lost:
@@ -83,7 +84,7 @@ def plan_expectations(
             certain = [need for need, effect in needs.items() if effect not in doubted]
             for name in set(edited) - never_first:
                 first = NetworkChange(change.before, {name: change.edited[name]})
-                losses |= _compare(before, RoutedNetwork(first.after, before), certain) - lost
+                losses |= _compare(before, route_network(first.after, before), certain) - lost
 
     # The model may name a loss on the way, and not know which switch lacks the route.
     unplaced = {item.effect for item in named if all(cause.fault != Fault.LIST_DENIES for cause in item.causes)}

@@ -1,13 +1,15 @@
 """Chooses the hops of a router towards a destination, by the longest prefix and then by distance."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from copy import copy
 from dataclasses import replace
 from functools import cached_property
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.network import Network
+from gitops_ctl.devices.consequences.routing.bgp_routes import BgpRoutes, Session, SessionKey
 from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Neighbors
@@ -51,7 +53,7 @@ class Choice(NamedTuple):
 
 
 class RoutedNetwork:
-    """One state of the network, with all that decides where it routes a packet."""
+    """One state of the network, with all that decides where it routes a packet. `route_network` adds its BGP."""
 
     def __init__(self, network: Network, before: RoutedNetwork | None = None) -> None:
         self.network = network
@@ -62,11 +64,27 @@ class RoutedNetwork:
         self.outside: OutsideRoutes = OutsideRoutes(
             self.segments, self.neighbors, self.borders, before.outside if before else None
         )
+        self._find_bgp: Callable[[], BgpRoutes] | None = None
         self._paths: dict[Target, Paths] = {}
+
+    def add_bgp(self, find_bgp: Callable[[], BgpRoutes]) -> RoutedNetwork:
+        """Return this state with the routes of BGP. Its own tables stay those over which the sessions run."""
+        state = copy(self)
+        state._find_bgp = find_bgp
+        state._paths = {}
+        return state
+
+    @cached_property
+    def bgp(self) -> BgpRoutes | None:
+        return self._find_bgp() if self._find_bgp else None
+
+    @property
+    def sessions(self) -> Mapping[SessionKey, Session]:
+        return self.bgp.sessions if self.bgp else {}
 
     @cached_property
     def tables(self) -> RouteTables:
-        return RouteTables(self.segments, self.neighbors, self.borders, self.outside)
+        return RouteTables(self.segments, self.neighbors, self.borders, self.outside, self.bgp)
 
     def find_paths(self, target: Target) -> Paths:
         if target not in self._paths:
@@ -159,7 +177,7 @@ class Paths:
     def _select_uncomputed(self, router: Router, prefix: Prefix | None, known: Sequence[Route]) -> Sequence[Route]:
         """Return the uncomputed routes that may beat the best known one, which is for `prefix`.
 
-        Nobody is taken to announce a part of a managed subnet, and only BGP to bring more than a default route out.
+        Nobody is taken to announce a part of a managed subnet, and only another protocol to bring more than a default route out.
         """
         uncomputed = self._uncomputed.get(router, ())
         if prefix is None or not uncomputed:
@@ -168,8 +186,8 @@ class Paths:
             return ()
 
         def may_win(route: Route) -> bool:
-            is_bgp = route.distance == BGP_DISTANCE and not self.target.is_inside
-            length = HOST_LENGTH if self.target.subnet is None or is_bgp else self.target.subnet.length
+            is_other = route.distance == BGP_DISTANCE and not self.target.is_inside
+            length = HOST_LENGTH if self.target.subnet is None or is_other else self.target.subnet.length
             return (length, -route.distance) > (prefix.length, -known[-1].distance)
 
         return list(filter(may_win, uncomputed))

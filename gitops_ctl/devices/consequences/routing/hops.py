@@ -25,7 +25,7 @@ class Evidence(IntEnum):
     GUESSED = 0
     """Nothing rules it out, as with a neighbor that may accept another timer."""
     EXPECTED = 1
-    """It needs a route from BGP, or from a router that is not managed and whose session stays as it is."""
+    """It needs a tunnel, or a route from a router that is not managed and whose session stays as it is."""
     COMPUTED = 2
     """The data has all its routes, but a setting such as a summary or a tracked object may hold one back."""
     CERTAIN = 3

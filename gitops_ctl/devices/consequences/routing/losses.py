@@ -6,6 +6,8 @@ from typing import Final
 
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.paths import VlanPaths
+from gitops_ctl.devices.consequences.routing.bgp_losses import list_last_sessions, list_lost_sessions
+from gitops_ctl.devices.consequences.routing.bgp_sessions import route_network
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
@@ -72,6 +74,9 @@ class RouteJudge:
             yield from list_host_losses(
                 HostSubnets(self._paths, self._before, self._after), self._differences, self._scope
             )
+            yield from {
+                item.name: item for item in list_last_sessions(self._before, self._after, self._differences)
+            }.values()
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
         logins = LoginJudge(self._before, before, after, self._differences)
@@ -122,6 +127,7 @@ class RouteJudge:
         explained = {_locate(cause) for item in found for cause in item.causes}
         weakened = (
             *list_lost_neighbors(self._differences),
+            *list_lost_sessions(self._differences),
             *list_disturbed_sessions(self._differences),
             *list_failing_starts(self._before, self._after),
             *list_lost_hellos(self._before, self._after),
@@ -132,11 +138,11 @@ class RouteJudge:
 
     @cached_property
     def _before(self) -> RoutedNetwork:
-        return RoutedNetwork(self._change.before)
+        return route_network(self._change.before)
 
     @cached_property
     def _after(self) -> RoutedNetwork:
-        return RoutedNetwork(self._change.after, self._before)
+        return route_network(self._change.after, self._before)
 
     @cached_property
     def _differences(self) -> Differences:
@@ -173,7 +179,11 @@ class RouteJudge:
         if len({*segments.by_subnet, *(route.prefix for route in routes)}) > MAX_PREFIXES:
             return f"{MAX_PREFIXES:,} subnets and static routes"
         speaking = {item for item, own in self._after.neighbors.speakers.items() if not all(s.is_silent for s in own)}
-        if sum(len(speaking.intersection(segments.find_peers(item))) for item in speaking) > 2 * MAX_LINKS:
+        ends = sum(len(speaking.intersection(segments.find_peers(item))) for item in speaking)
+        ends += sum(
+            len(item.peers) for name in segments.devices for item in segments.network.switches[name].forwarding.bgp
+        )
+        if ends > 2 * MAX_LINKS:
             return f"{MAX_LINKS:,} pairs of routing neighbors"
         return ""
 

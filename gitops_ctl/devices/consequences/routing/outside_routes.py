@@ -25,9 +25,8 @@ from gitops_ctl.devices.consequences.routing.summary import (
 )
 from gitops_ctl.devices.model.routes import WAY_OUT, ObservedRoute, ObservedRouting, RouteNeed
 
-_BGP: Final = "BGP"
 BGP_DISTANCE: Final = 20
-"""The best that a route from an uncomputed source may have."""
+"""That of eBGP, and the best that a route from an uncomputed source may have."""
 
 
 class OutsideRoute(NamedTuple):
@@ -35,7 +34,7 @@ class OutsideRoute(NamedTuple):
 
     router: Router
     route: Route
-    origin: Origin | None = None
+    origin: Origin
 
 
 class OutsideRoutes:
@@ -129,14 +128,11 @@ class OutsideRoutes:
                 for prefix, route in self._list_announced(speaker):
                     origin = Origin(speaker.instance, None, route.doubt)
                     found[prefix].append(OutsideRoute(speaker.attachment.router, route, origin))
-        for router in self._segments.by_router:
-            for prefix, route in self._list_from_bgp(router):
-                found[prefix].append(OutsideRoute(router, route))
         return dict(found)
 
     def _list_announced(self, speaker: Speaker) -> Iterator[tuple[Prefix, Route]]:
         process = speaker.instance.process
-        table = self._read_table(speaker.attachment.router)
+        table = self.read_table(speaker.attachment.router) or {}
         # A process that always announces the default route takes none from its neighbors.
         if self._sampled._originates_always(speaker):
             table.setdefault(DEFAULT_ROUTE, [ObservedRoute(process.vrf, WAY_OUT, process.protocol)])
@@ -158,27 +154,20 @@ class OutsideRoutes:
         name = speaker.instance.process.name
         return any(item.name == name and item.originates_default == "always" for item in processes)
 
-    def _list_from_bgp(self, router: Router) -> Iterator[tuple[Prefix, Route]]:
-        """Yield the routes from direct peers. BGP is not computed, so the doubt that it brings others stays."""
-        if self._segments.network.switches[router.device].forwarding.other_routes != _BGP:
-            return
-        for prefix, (route, *_) in self._read_table(router).items():
-            if route.protocol != _BGP:
-                continue
-            for attachment in self._segments.by_router[router]:
-                if self._is_outside(attachment, route.next_hop) and self._keeps_link(attachment, "tcp"):
-                    yield prefix, Route(route.distance or BGP_DISTANCE, _BGP, (Hop(attachment, end=PathEnd.OUTSIDE),))
-
-    def _read_table(self, router: Router) -> dict[Prefix, list[ObservedRoute]]:
-        """Return the sampled routes of a router, apart from those into managed subnets, which the model computes."""
-        managed = self._sampled._segments.by_subnet
+    def read_table(self, router: Router) -> dict[Prefix, list[ObservedRoute]] | None:
+        """Return the sampled routes of a router, apart from those that the model computes; None without a sample."""
+        if not self._has_table(router):
+            return None
         table = defaultdict(list)
         for route in self._get_routing(router.device).routes:
-            prefix = parse_subnet(route.prefix)
-            covering = (build_prefix(prefix.first, length) for length in range(prefix.length + 1))
-            if route.vrf == router.vrf and not any(item in managed for item in covering):
+            if route.vrf == router.vrf and not self.is_managed(prefix := parse_subnet(route.prefix)):
                 table[prefix].append(route)
         return table
+
+    def is_managed(self, prefix: Prefix) -> bool:
+        """Return True for a managed subnet, or a part of one."""
+        covering = (build_prefix(prefix.first, length) for length in range(prefix.length + 1))
+        return any(item in self._sampled._segments.by_subnet for item in covering)
 
     def _get_routing(self, device: str) -> ObservedRouting:
         return self._segments.network.get_sample(device).routing

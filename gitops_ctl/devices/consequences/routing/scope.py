@@ -95,12 +95,14 @@ class Scope:
             if prefix != DEFAULT_ROUTE
             and any(item.next_hop and not state.borders.is_managed(item.next_hop) for _, item in routes)
         ]
+        if state.bgp:
+            prefixes += sorted(state.bgp.outside_offers.keys() - {DEFAULT_ROUTE, *prefixes})
         targets = (state.locate(prefix.last) for prefix in sorted(prefixes, key=lambda item: item.length))
         return [target for target in targets if not target.is_inside][:_MAX_WAYS_OUT]
 
     @property
     def concerns_edges(self) -> bool:
-        """True if NAT, or the interface by which any hosts leave, may change."""
+        """True if NAT, an announcement, or the interface by which any hosts leave may change."""
         return self._prefixes is None or bool(self._differences.route_edits) or self._has_leased_links
 
     @cached_property
@@ -159,7 +161,7 @@ class Scope:
         if not self._is_narrow or self._changes_borders:
             return None
         prefixes = [edit.prefix for edit in self._differences.route_edits if edit.prefix is not None]
-        if prefixes and any(self._list_recursive_routes()):
+        if self._differences.lost_sessions or (prefixes and (self._after.bgp or any(self._list_recursive_routes()))):
             return None
 
         for key, new in self._after.segments.attachments.items():

@@ -102,7 +102,8 @@ def is_router(switch: Switch) -> bool:
     """Return True if a switch has a table to compute. Many closets have `ip routing`, one address and a default route."""
     if not switch.interfaces or not switch.routes:
         return False
-    return bool(switch.forwarding.processes) or sum(not item.is_management_port for item in switch.interfaces) > 1
+    has_protocol = bool(switch.forwarding.processes or switch.forwarding.bgp)
+    return has_protocol or sum(not item.is_management_port for item in switch.interfaces) > 1
 
 
 def find_filter(switch: Switch, interface: str, direction: str) -> Filter | None:

@@ -5,6 +5,7 @@ from functools import cached_property, partial
 from typing import Final
 
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Fault, Level
+from gitops_ctl.devices.consequences.routing.bgp_losses import judge_announcements
 from gitops_ctl.devices.consequences.routing.delivery import Arrival, Outcome, join_outcomes
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.edges import judge_edges
@@ -62,11 +63,16 @@ class _SubnetJudge:
         """Yield what is lost behind all gateways, or else behind the one that is meant to be active."""
         found = [] if self._scope.spares(self._before, self._after) else list(self._list_losses())
         is_held = any(item.loss.needs_consent and item.effect in _LEAVING for item in found)
-        if not is_held and self._scope.concerns_edges and (loss := judge_edges(self._before, self._after)):
-            found.insert(0, Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out()))
+        if not is_held and self._scope.concerns_edges and (edge := self._judge_edges()):
+            found.insert(0, edge)
         if any(item.loss.needs_consent for item in found):
             return found
         return self._judge_preferred(has_findings=bool(found)) or found
+
+    def _judge_edges(self) -> Finding | None:
+        if loss := judge_edges(self._before, self._after):
+            return Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
+        return judge_announcements(self._before, self._after, self._differences)
 
     def _judge_preferred(self, *, has_findings: bool) -> list[Finding]:
         """Judge the gateway with the highest priority alone. It stays active although it lacks a route or a permit."""

@@ -14,6 +14,7 @@ from gitops_ctl.devices.consequences.summary_part import SummaryPart
 
 OSPF: Final = "OSPF"
 EIGRP: Final = "EIGRP"
+BGP: Final = "BGP"
 CONNECTED: Final = "connected"
 STATIC: Final = "static"
 NULL_INTERFACE: Final = "Null0"
@@ -140,12 +141,12 @@ class Process(SummaryPart, frozen=True):
             template, since classic EIGRP has no key for it, and OSPF has one only from IOS XE 17.16.
         originates_default: as in `default-information originate`.
         filters_default: a route map decides whether it does.
-        redistributed: for `CONNECTED`, `STATIC` or the name of a process, whether a route map filters its routes.
+        redistributed: for `CONNECTED`, `STATIC`, `BGP` or the name of a process, whether a route map filters its routes.
         without_metric: what EIGRP is told to redistribute, and does not for want of a metric.
         networks: the static routes to an interface that EIGRP announces, because a `network` line covers them.
         restriction: a setting that may hold routes back, such as `a distribute list`.
         summaries: what it may announce in the place of other routes, as the default route of a stub area.
-        addition: a source from which it may announce any route, such as `BGP`.
+        addition: a source from which it may announce any route, such as `a tunnel`.
     """
 
     protocol: str
@@ -165,6 +166,90 @@ class Process(SummaryPart, frozen=True):
     restriction: str = ""
     summaries: tuple[Prefix, ...] = ()
     addition: str = ""
+
+
+class PrefixRule(SummaryPart, frozen=True):
+    """An entry of a prefix list. It matches the parts of `prefix` whose length is from `shortest` to `longest`."""
+
+    permits: bool
+    prefix: Prefix
+    shortest: int
+    longest: int
+
+
+class PolicyEntry(SummaryPart, frozen=True):
+    """An entry of a route map. One of its lists must permit a route, unless it has none.
+
+    Attributes:
+        is_uncomputed: it also matches something else, such as a community.
+    """
+
+    permits: bool = True
+    prefix_lists: tuple[tuple[PrefixRule, ...], ...] = ()
+    access_lists: tuple[AccessList, ...] = ()
+    is_uncomputed: bool = False
+
+
+class RoutePolicy(SummaryPart, frozen=True):
+    """A filter of routes, such as `route map OUT`. What no entry matches is denied."""
+
+    name: str
+    entries: tuple[PolicyEntry, ...]
+
+
+class BgpPeer(SummaryPart, frozen=True):
+    """A neighbor, with what it inherits from its peer group and its templates.
+
+    Attributes:
+        local_as: the AS as which this router appears to it.
+        is_active: it is activated for IPv4.
+        is_client: this router reflects routes for it.
+        accepts_loops, overrides_as: `allowas-in` and `as-override`.
+        gets_default: `default-originate`, and "maybe" if a route map decides.
+    """
+
+    address: int
+    pointer: str
+    remote_as: str
+    local_as: str
+    is_shut: bool = False
+    is_active: bool = True
+    source_interface: str = ""
+    is_multihop: bool = False
+    has_password: bool = False
+    is_client: bool = False
+    sets_next_hop: bool = False
+    accepts_loops: bool = False
+    overrides_as: bool = False
+    gets_default: Literal["", "always", "maybe"] = ""
+    inbound: tuple[RoutePolicy, ...] = ()
+    outbound: tuple[RoutePolicy, ...] = ()
+
+    @property
+    def is_internal(self) -> bool:
+        return self.remote_as == self.local_as
+
+    def __str__(self) -> str:
+        return f"BGP neighbor {format_address(self.address)}"
+
+
+class BgpProcess(SummaryPart, frozen=True):
+    """The IPv4 family of BGP in one VRF.
+
+    Attributes:
+        networks: each with the route map of its line, if it has one.
+        redistributed: the same for `CONNECTED`, `STATIC` or the name of a process.
+        originates_default: `redistribute` also takes the default route.
+        aggregates: each with whether it is announced in the place of its parts.
+    """
+
+    pointer: str
+    vrf: str = ""
+    peers: tuple[BgpPeer, ...] = ()
+    networks: tuple[tuple[Prefix, tuple[RoutePolicy, ...]], ...] = ()
+    redistributed: dict[str, tuple[RoutePolicy, ...]] = field(default_factory=dict)
+    originates_default: bool = False
+    aggregates: tuple[tuple[Prefix, bool], ...] = ()
 
 
 class Features(SummaryPart, frozen=True):
@@ -231,12 +316,13 @@ class Forwarding(SummaryPart, frozen=True):
     """The routes and servers of one switch.
 
     Attributes:
-        other_routes: a source of routes that is not computed, such as `BGP`.
+        other_routes: a source of routes that is not computed, such as `IS-IS`.
         features: of the interfaces that have any.
     """
 
     static_routes: tuple[StaticRoute, ...] = ()
     processes: tuple[Process, ...] = ()
+    bgp: tuple[BgpProcess, ...] = ()
     other_routes: str = ""
     features: dict[str, Features] = field(default_factory=dict)
     nat_rules: tuple[NatRule, ...] = ()

@@ -1,4 +1,4 @@
-"""The routing tables of one state: connected and static routes, and those of OSPF and EIGRP.
+"""The routing tables of one state: connected and static routes, and those of OSPF, EIGRP and BGP.
 
 A prefix gets its routes when it is first looked up, so a change costs only the prefixes that somebody needs.
 """
@@ -11,17 +11,21 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.devices.consequences.model import Cause, Fault
 from gitops_ctl.devices.consequences.routing.announcements import Announcements, Origin, Preference, Way
+from gitops_ctl.devices.consequences.routing.bgp_routes import INTERNAL_DISTANCE, Belief, BgpRoutes, Session, Spread
 from gitops_ctl.devices.consequences.routing.borders import Borders
 from gitops_ctl.devices.consequences.routing.hops import Evidence, Hop, PathEnd, Route, drop, enter
 from gitops_ctl.devices.consequences.routing.neighbors import Adjacency, Instance, Neighbors, Speaker
 from gitops_ctl.devices.consequences.routing.outside_routes import BGP_DISTANCE, OutsideRoutes
+from gitops_ctl.devices.consequences.routing.route_policies import check_policies
 from gitops_ctl.devices.consequences.routing.segments import Attachment, Router, Segments
 from gitops_ctl.devices.consequences.routing.summary import (
+    BGP,
     CONNECTED,
     DEFAULT_ROUTE,
     NULL_INTERFACE,
     OSPF,
     STATIC,
+    BgpProcess,
     Prefix,
     StaticRoute,
     build_prefix,
@@ -37,10 +41,12 @@ class _PrefixRoutes(NamedTuple):
 
     own: Mapping[Router, Sequence[Route]]
     learned: Mapping[Router, Sequence[Route]]
+    bgp: Spread = Spread()
+    bgp_origins: Mapping[Router, str] = {}
 
     def select(self, router: Router) -> Sequence[Route]:
         """Return the best routes of a router. The next distance counts too while all better routes may be missing."""
-        routes = [*self.own.get(router, ()), *self.learned.get(router, ())]
+        routes = [*self.own.get(router, ()), *self.learned.get(router, ()), *self.bgp.routes.get(router, ())]
         if len(routes) < 2:
             return routes
         best = min((item.distance for item in routes if not item.doubt), default=_UNUSABLE_DISTANCE)
@@ -50,7 +56,10 @@ class _PrefixRoutes(NamedTuple):
 class RouteTables:
     """Says which routes each router has to a prefix."""
 
-    def __init__(self, segments: Segments, neighbors: Neighbors, borders: Borders, outside: OutsideRoutes) -> None:
+    def __init__(
+        self, segments: Segments, neighbors: Neighbors, borders: Borders, outside: OutsideRoutes, bgp: BgpRoutes | None
+    ) -> None:
+        self._bgp = bgp
         self.outside = outside
         self._segments = segments
         self._neighbors = neighbors
@@ -83,6 +92,9 @@ class RouteTables:
                 self.origins[prefix].append(Origin(instance, None, doubt))
 
         self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, *outside.routes, DEFAULT_ROUTE}
+        if bgp:
+            self.prefixes.update(bgp.outside_offers)
+            self.prefixes.update(prefix for item in bgp.processes.values() for prefix, _ in item.aggregates)
         self._lengths = sorted({prefix.length for prefix in self.prefixes}, reverse=True)
 
     def list_matching(self, address: int) -> list[Prefix]:
@@ -91,11 +103,27 @@ class RouteTables:
 
     def find_routes(self, router: Router, prefix: Prefix) -> Sequence[Route]:
         """Return the routes that a router may have in its table for exactly this prefix."""
+        return self._find(prefix).select(router)
+
+    def find_announcements(self, address: int) -> dict[Session, Belief]:
+        """Return the sessions on which a neighbor that is not managed gets a route to an address, but the default one."""
+        found: dict[Session, Belief] = {}
+        for prefix in self.list_matching(address)[:-1]:
+            for session, belief in self._find(prefix).bgp.announced.items():
+                found[session] = max(belief, found.get(session, belief))
+        return found
+
+    def resolve(self, router: Router, next_hop: int) -> list[Hop]:
+        """Return the hops towards a next hop of BGP, which are those of a static route to it."""
+        static = StaticRoute(Prefix(next_hop, 32), "", router.vrf, next_hop)
+        return [hop for hop in self._list_static_hops(router, static) if hop.end is not PathEnd.DROP]
+
+    def _find(self, prefix: Prefix) -> _PrefixRoutes:
         if prefix not in self._routes:
             self._pending.add(prefix)
             self._routes[prefix] = self._compute(prefix)
             self._pending.remove(prefix)
-        return self._routes[prefix].select(router)
+        return self._routes[prefix]
 
     def _compute(self, prefix: Prefix) -> _PrefixRoutes:
         own: dict[Router, list[Route]] = defaultdict(list)
@@ -109,12 +137,50 @@ class RouteTables:
             own[item.router].append(item.route)
 
         # What one process learns, another may redistribute.
-        origins = (*self.origins.get(prefix, ()), *(item.origin for item in outside if item.origin))
-        routes = _PrefixRoutes(own, self._learn(origins))
+        origins = (*self.origins.get(prefix, ()), *(item.origin for item in outside))
+        routes = self._add_bgp(prefix, _PrefixRoutes(own, self._learn(origins)))
         while further := self._find_external_origins(prefix, routes, origins):
             origins += further
-            routes = _PrefixRoutes(own, self._learn(origins))
+            routes = self._add_bgp(prefix, _PrefixRoutes(own, self._learn(origins)))
         return routes
+
+    def _add_bgp(self, prefix: Prefix, routes: _PrefixRoutes) -> _PrefixRoutes:
+        if self._bgp is None:
+            return routes
+        origins = {}
+        for router, process in self._bgp.processes.items():
+            doubts = [doubt for doubt in self._list_bgp_origins(router, process, prefix, routes) if doubt is not None]
+            if doubts:
+                origins[router] = min(doubts)
+        return routes._replace(bgp=self._bgp.spread(prefix, origins), bgp_origins=origins)
+
+    def _list_bgp_origins(
+        self, router: Router, process: BgpProcess, prefix: Prefix, routes: _PrefixRoutes
+    ) -> Iterator[str | None]:
+        """Yield the doubt of each line that may put a prefix into BGP; None if its route map denies that."""
+        is_internal = prefix in self.origins
+        running = [
+            item.instance.process.name for item in self.origins.get(prefix, ()) if item.instance.router == router
+        ]
+        for route in routes.select(router):
+            lines = [policies for network, policies in process.networks if network == prefix]
+            # `redistribute` leaves out the external routes of OSPF, and the default route unless it is told otherwise.
+            is_taken = is_internal or not route.source.startswith(OSPF)
+            if is_taken and (prefix != DEFAULT_ROUTE or process.originates_default):
+                lines += (
+                    process.redistributed[name] for name in (route.source, *running) if name in process.redistributed
+                )
+            for policies in lines:
+                doubt = check_policies(router.device, policies, prefix)
+                yield doubt if doubt is None else doubt or route.doubt
+
+        if any(aggregate == prefix for aggregate, _ in process.aggregates):
+            parts = (
+                item for item in self.prefixes - self._pending if item.length > prefix.length and prefix.has(item.first)
+            )
+            for part in map(self._find, parts):
+                yield part.bgp_origins.get(router)
+                yield from (route.doubt for route in part.bgp.routes.get(router, ()))
 
     def _find_external_origins(
         self, prefix: Prefix, routes: _PrefixRoutes, known: Sequence[Origin]
@@ -141,6 +207,9 @@ class RouteTables:
             return None
         if prefix == DEFAULT_ROUTE and process.protocol == OSPF:  # `redistribute` leaves it out
             return route.doubt or _doubt_default(instance) if process.originates_default else None
+
+        if route.source == BGP and route.distance == INTERNAL_DISTANCE:  # that needs `bgp redistribute-internal`
+            return None
 
         # `redistribute eigrp 1` also takes the connected subnets that EIGRP 1 runs on.
         announcing = (item.instance for item in self.origins.get(prefix, ()) if item.instance.router == instance.router)

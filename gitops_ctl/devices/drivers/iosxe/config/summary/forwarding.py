@@ -18,6 +18,7 @@ from gitops_ctl.devices.consequences.routing.summary import (
     parse_address,
 )
 from gitops_ctl.devices.consequences.switch import Interface
+from gitops_ctl.devices.drivers.iosxe.config.summary.bgp import BgpReader
 from gitops_ctl.devices.drivers.iosxe.config.summary.nat import list_nat_rules
 from gitops_ctl.devices.drivers.iosxe.config.summary.processes import (
     ProcessReader,
@@ -29,7 +30,7 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 
 _LEASED_DISTANCE: Final = 254
 """That of the default route which comes with an address from DHCP."""
-_OTHER_PROTOCOLS: Final = {"bgp": "BGP", "isis_processes": "IS-IS"}
+_VPN_FAMILIES: Final = ("vpnv4_unicast", "l2vpn_evpn")
 _OTHER_INTERFACES: Final = {"tunnels": "a tunnel", "bdis": "a bridge domain", "nves": "VXLAN"}
 _SERVER_KINDS: Final[dict[str, tuple[Literal["RADIUS", "TACACS+"], str, int]]] = {
     "radius": ("RADIUS", "authentication_port", 1645),
@@ -47,6 +48,7 @@ def read_forwarding(configuration: JsonObject, interfaces: Sequence[Interface]) 
     return Forwarding(
         static_routes=routes,
         processes=tuple(ProcessReader(interfaces, data, routes, other_links).list_processes(configuration)),
+        bgp=tuple(BgpReader(configuration).list_processes()),
         other_routes=_name_other_routes(configuration) or other_links,
         features={name: item for name, item in features.items() if item != Features()},
         nat_rules=tuple(list_nat_rules(configuration)),
@@ -117,12 +119,17 @@ def _list_leased_routes(interfaces: Sequence[Interface]) -> Iterator[StaticRoute
 
 def _name_other_routes(configuration: JsonObject) -> str:
     routing = get_object(configuration, "routing")
-    for key, name in _OTHER_PROTOCOLS.items():
-        if routing.get(key):
-            return name
+    if routing.get("isis_processes"):
+        return "IS-IS"
+    if any(get_object(routing, "bgp", "address_family", family) for family in _VPN_FAMILIES):
+        return "VPN routes"
     if any("address_family_ipv4" in item for item in get_objects(routing, "ospfv3_processes")):
         return "OSPFv3"
-    if any(get_list(vrf, "address_family_ipv4", "route_replicate") for vrf in get_objects(configuration, "vrfs")):
+    vrfs = [*get_objects(configuration, "vrfs"), *get_objects(configuration, "ip_vrfs")]
+    imports = routing.get("bgp") and any(
+        "import" in key for vrf in vrfs for key in (*vrf, *get_object(vrf, "address_family_ipv4"))
+    )
+    if imports or any(get_list(vrf, "address_family_ipv4", "route_replicate") for vrf in vrfs):
         return "routes from another VRF"
     return ""
 

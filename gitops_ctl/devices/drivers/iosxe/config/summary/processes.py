@@ -6,6 +6,7 @@ from typing import Final, Literal
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.routing.summary import (
     BACKBONE,
+    BGP,
     CONNECTED,
     DEFAULT_ROUTE,
     EIGRP,
@@ -25,7 +26,6 @@ from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES
 from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 from gitops_ctl.devices.model.interfaces import is_same_interface
 
-_BGP: Final = "BGP"
 _OSPF_DISTANCE: Final = 110
 _EIGRP_DISTANCE: Final = 90
 _EIGRP_EXTERNAL_DISTANCE: Final = 170
@@ -109,7 +109,7 @@ class ProcessReader:
                 redistributed=_read_redistributed(item),
                 restriction=_name_ospf_restriction(item),
                 summaries=tuple(_list_ospf_summaries(item, members)),
-                addition=_name_bgp(item) or self._other_links,
+                addition=self._other_links,
             )
 
     def _select_interfaces(self, process: JsonObject) -> Iterator[Interface]:
@@ -181,7 +181,7 @@ class ProcessReader:
             networks=tuple(prefix for prefix in to_interfaces if _is_in_eigrp(process, prefix.first)),
             restriction=_select_first(restrictions | {"a summary": bool(summaries)}),
             summaries=summaries,
-            addition=("" if _BGP in idle else _name_bgp(process)) or self._other_links,
+            addition=self._other_links,
         )
 
     def _list_eigrp_summaries(self, process: JsonObject, number: str) -> Iterator[Prefix]:
@@ -331,6 +331,8 @@ def _read_redistributed(process: JsonObject) -> dict[str, bool]:
         sources[f"{OSPF} {item.get('process_id')}"] = any(key.startswith(("route_map", "match_")) for key in item)
     for item in get_objects(section, "eigrp"):
         sources[f"{EIGRP} {item.get('autonomous_system')}"] = "route_map" in item
+    for item in get_objects(section, "bgp"):
+        sources[BGP] = "route_map" in item
     return sources
 
 
@@ -345,7 +347,7 @@ def _list_without_metric(process: JsonObject, route_maps: Sequence[JsonObject]) 
         if not _may_have_metric(item, route_maps):
             yield f"{OSPF} {item.get('process_id')}"
     if any(not _may_have_metric(item, route_maps) for item in get_objects(process, "redistribute", "bgp")):
-        yield _BGP
+        yield BGP
 
 
 def _may_have_metric(line: JsonObject, route_maps: Sequence[JsonObject]) -> bool:
@@ -355,10 +357,6 @@ def _may_have_metric(line: JsonObject, route_maps: Sequence[JsonObject]) -> bool
     entries = (entry for item in named for entry in get_objects(item, "entries"))
     # The switch may have a route map that the data lacks.
     return not named or any("metric_value" in get_object(entry, "set") for entry in entries)
-
-
-def _name_bgp(process: JsonObject) -> str:
-    return _BGP if get_list(process, "redistribute", "bgp") else ""
 
 
 def _read_area_type(process: JsonObject, pointer: str, area: str) -> Agreed:

@@ -40,7 +40,7 @@ def read_routing(configuration: JsonObject) -> Routing:
         # counts in any VRF, since a doubt is better than a false outage.
         has_other_routes=not all(hops) or any(map(routing.get, _PROTOCOLS)),
         router_ids={name: setting for name, setting in router_ids.items() if setting.value},
-        as_number=_format_as(bgp.get("as_number")),
+        as_number=format_as(bgp.get("as_number")),
         neighbors=tuple(_list_neighbors(bgp)),
     )
 
@@ -61,13 +61,13 @@ def _list_neighbors(bgp: JsonObject) -> Iterator[BgpNeighbor]:
             if "remote_as" not in item:
                 source, where = templates.get(get_str(item, "inherit_peer_session"), (EMPTY, ""))
             if "remote_as" in source and item.get("shutdown") is not True:
-                remote_as = Setting(_format_as(source["remote_as"]), f"{where}/remote_as")
+                remote_as = Setting(format_as(source["remote_as"]), f"{where}/remote_as")
                 yield BgpNeighbor(
-                    get_str(item, "ip"), get_str(table, "vrf"), remote_as, _format_as(item.get("local_as"))
+                    get_str(item, "ip"), get_str(table, "vrf"), remote_as, format_as(item.get("local_as"))
                 )
 
 
-def _format_as(value: JsonValue) -> str:
+def format_as(value: JsonValue) -> str:
     """Return an AS number as a plain decimal, converting the dotted form of RFC 5396."""
     high, _, low = str(value or "").rpartition(".")
     return str(int(high) * 2**16 + int(low)) if high.isdecimal() and low.isdecimal() else str(value or "")

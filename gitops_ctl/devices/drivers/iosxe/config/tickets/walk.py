@@ -185,6 +185,12 @@ class _Walk:
             return entered
         if self._is_guessing and not self._modes and (guess := self._guess(text)):
             return self._apply_guess(line, text, guess)
+        return self._apply_in_open_mode(line, text)
+
+    def _apply_in_open_mode(self, line: TypedLine, text: str) -> Sequence[PlacedLine]:
+        if family := self._find_implied_family(text):
+            self._modes[-1].has_indented_lines |= _is_indented_below(self._modes[-1].line, line)
+            return self._apply(line, text, [family])
 
         depth = self._find_depth(line, text)
         if depth is None:
@@ -234,6 +240,14 @@ class _Walk:
                 return None
             depths = depths if _LIKE_PARENT.match(text) else [0]
         return next((depth for depth in depths if _is_known(self._console, text, self._list_places(depth)[0])), None)
+
+    def _find_implied_family(self, text: str) -> PlacedLine:
+        """Return the IPv4 family for one of its commands directly below `router bgp`. IOS takes and prints it there."""
+        places = self._list_places(len(self._modes))
+        if not places or len(places[0]) != 1 or not places[0][0].startswith("router bgp "):
+            return ()
+        family = (*places[0], "address-family ipv4")
+        return family if not _is_known(self._console, text, places[0]) and self._console.accepts(text, family) else ()
 
     def _list_places(self, depth: int) -> Sequence[PlacedLine]:
         return self._modes[depth - 1].places if depth else [()]
