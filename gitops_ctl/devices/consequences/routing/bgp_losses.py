@@ -69,7 +69,7 @@ def _collect_connected(sessions: Sequence[Session]) -> Set[Router]:
 def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differences) -> Finding | None:
     """Return the loss of hosts whose addresses were announced to a router that is not managed, and no longer are.
 
-    Another AS may stand in for one whose session ends. A session that stays up is taken to be needed.
+    Where a session ends, another AS may stand in. Otherwise each AS is taken to be a way out of its own.
     """
     if not before.state.sessions:
         return None
@@ -78,11 +78,8 @@ def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differ
     for address in [part.address + 1 for part in after.list_parts()] if addresses is None else addresses:
         old = _find_systems(before.state, vrf, address)
         new = _find_systems(after.state, vrf, address)
-        up = {
-            item.peer.remote_as for item in _list_sessions(after.state) if item.far is None and item.router.vrf == vrf
-        }
         weakened = [name for name, belief in old.items() if name not in new or new[name].evidence < belief.evidence]
-        if not weakened or (up.isdisjoint(weakened) and len(weakened) < len(old)) or not after.may_leave:
+        if not weakened or (differences.lost_sessions and len(weakened) < len(old)) or not after.may_leave:
             continue
 
         blamed = Cause(
