@@ -20,7 +20,7 @@ from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec, read_device_spec
 from gitops_ctl.devices.config.objects import list_signed_entries, name_entries
-from gitops_ctl.devices.yang.data.changed_keys import list_changed_keys, select_keys
+from gitops_ctl.devices.yang.data.changed_keys import empty_same_lists, list_changed_keys, select_keys
 from gitops_ctl.devices.yang.data.diff import DataDiff, chain_changes, diff_data, fold_entries
 from gitops_ctl.devices.yang.data.tree import DataChange, build_data_tree
 from gitops_ctl.devices.yang.plan.changes import diff_trees
@@ -301,6 +301,11 @@ class _FleetComparer:
 
         # Keys that write to the same YANG nodes are rendered together.
         needed = select_overlapping(keys, changed, new.profile)
+        has_secret_entries = any(pointer.startswith("/access_lists/") for pointer in (*old.secrets, *new.secrets))
+        if new.file in self.valid_files and not has_secret_entries:
+            before, after = empty_same_lists(old.configuration, new.configuration)
+            old = replace(old, configuration=before)
+            new = replace(new, configuration=after)
         return _select_keys(old, needed), _select_keys(new, needed)
 
     def _has_errors(self, spec: DeclaredSpec) -> bool:

@@ -9,6 +9,7 @@ from gitops_ctl.core.json_value import JsonObject, get_objects
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.bridge import Gap
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.lists import EditedList, list_edited_lists
 from gitops_ctl.devices.drivers.iosxe.config.sequenced.model import DENY, PERMIT
+from gitops_ctl.devices.yang.data.changed_keys import empty_same_lists
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -39,7 +40,7 @@ def describe_moves(before: JsonObject, after: JsonObject, profile: DeviceProfile
     if not changed:
         return
     try:
-        old, new = (_render({key: data[key] for key in changed}, profile) for data in (before, after))
+        old, new = (_render({key: data[key] for key in changed}, profile) for data in empty_same_lists(before, after))
     except InvalidConfiguration as error:
         yield f"the steps for renumbered entries of {format_list(changed)}, if any, are not known: {error.message}"
         return
