@@ -95,6 +95,11 @@ class SwitchData:
         return not self.used_names.isdisjoint(_list_own_names(key, definition))
 
     @cached_property
+    def without_bgp(self) -> SwitchData:
+        routing = {key: value for key, value in get_object(self._configuration, "routing").items() if key != "bgp"}
+        return SwitchData({**self._configuration, "routing": routing})
+
+    @cached_property
     def used_names(self) -> Set[str]:
         """The values of those settings. An interface that one names is among them."""
         definitions: dict[str, list[tuple[str, JsonValue]]] = defaultdict(list)

@@ -120,6 +120,15 @@ REPLACEMENTS: Final = {
 }
 """A new one of these takes something away from what was there, and so does its removal."""
 
+COMPUTED_IN_BGP: Final = (
+    "routing.bgp*.networks routing.bgp*.redistribute routing.bgp*.aggregate_addresses routing.bgp*.ip "
+    "routing.bgp*.remote_as routing.bgp*.peer_group routing.bgp*.peer_groups.name routing.bgp*.shutdown "
+    "routing.bgp*.activate routing.bgp*.update_source_* routing.bgp*.ebgp_multihop* routing.bgp*.route_maps "
+    "routing.bgp*.prefix_lists routing.bgp*.next_hop_self routing.bgp*.route_reflector_client "
+    "routing.bgp*.default_originate prefix_lists route_maps.entries.operation route_maps.entries.match.ipv4_address_*"
+)
+"""An edit of these is cleared if all routes stay."""
+
 ON_BY_DEFAULT: Final = (
     "system.ip_routing cdp.run interface.negotiation_auto routing.bgp.default_ipv4_unicast routing.bgp*.activate"
 )

@@ -12,6 +12,8 @@ from gitops_ctl.devices.consequences.gateways import has_other_interface
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.removals.data import SwitchData, open_data
 from gitops_ctl.devices.consequences.removals.edits import Action, DataEdit
+from gitops_ctl.devices.consequences.removals.keys import COMPUTED_IN_BGP, has_key
+from gitops_ctl.devices.consequences.routing.bgp_proof import keeps_bgp_routes
 from gitops_ctl.devices.consequences.routing.segments import TRANSIT_LENGTH
 from gitops_ctl.devices.consequences.routing.summary import (
     DEFAULT_ROUTE,
@@ -311,7 +313,16 @@ class EditProofs:
         members = (member for process in self._old.forwarding.processes for member in process.members)
         return any(member.interface == link.name and not member.passive_pointer for member in members)
 
+    def _keeps_bgp_routes(self, edit: DataEdit) -> bool:
+        # A neighbor of another family has its session here too.
+        families = get_object(self._old_data.sections, "routing", "bgp", "address_family").keys()
+        is_family_own = ".ipv4_unicast." in edit.key or families <= {"ipv4_unicast"}
+        is_ipv4 = is_family_own and not any(":" in str(item.get("ip")) for item in edit.items)
+        return is_ipv4 and has_key(COMPUTED_IN_BGP, edit.key) and keeps_bgp_routes(self._change)
+
     def keeps_session(self, edit: DataEdit) -> bool:
+        if self._keeps_bgp_routes(edit):
+            return True
         if ".neighbors" not in edit.key:
             return not _list_sessions(self._old_data)
         ip = str(next((item["ip"] for item in edit.items if "ip" in item), ""))
@@ -322,6 +333,8 @@ class EditProofs:
 
     def _has_second_session(self, lost: _Session) -> bool:
         """Return True for one of two sessions with the same AS, or with the only two external neighbors."""
+        if keeps_bgp_routes(self._change):  # the second may be on another router
+            return True
         external = [item for item in _list_sessions(self._old_data) if item.vrf == lost.vrf]
         external = [item for item in external if item.remote_as != self._old.routing.as_number]
         same_as = [item for item in external if item.remote_as == lost.remote_as]
@@ -336,7 +349,11 @@ class EditProofs:
 
     # Lists
 
-    def keeps_permit(self, edit: DataEdit) -> bool:
+    def keeps_filtered(self, edit: DataEdit) -> bool:
+        is_only_for_bgp = bool(edit.items) and not self._new_data.without_bgp.is_used(edit.key, edit.items[0])
+        return self._keeps_permit(edit) or (is_only_for_bgp and self._keeps_bgp_routes(edit))
+
+    def _keeps_permit(self, edit: DataEdit) -> bool:
         if len(edit.items) != 2 or not edit.key.startswith(("access_lists", "prefix_lists")):
             return False
         definition, entry = edit.items

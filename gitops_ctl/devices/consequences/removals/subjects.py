@@ -101,8 +101,10 @@ SUBJECTS: Final = (
         "sessions",
         "BGP",
         "routing.bgp",
-        "The neighbor was shut down, or it goes and the second of two sessions stays",
+        "The neighbor was shut down, or it goes and the second of two sessions stays. Or the edit is computed, and each "
+        "router and each AS outside keeps its routes",
         EditProofs.keeps_session,
+        is_partly_modelled=True,
     ),
     Subject(
         "routing",
@@ -133,8 +135,9 @@ SUBJECTS: Final = (
         "filter",
         "a list or a route map",
         "access_lists route_maps *prefix_lists community_lists object_groups_*",
-        "A `permit` only grows or is for addresses that the router has no route to, or a new `deny` names its destination",
-        EditProofs.keeps_permit,
+        "A `permit` only grows or is for addresses that the router has no route to, or a new `deny` names its destination. "
+        "Or only BGP uses it, and all routes stay",
+        EditProofs.keeps_filtered,
         is_partly_modelled=True,
     ),
     Subject("nat", "NAT", "nat interface.ipv4.nat_*", is_partly_modelled=True),

@@ -1,9 +1,10 @@
 """Judges what the last router does to hosts that keep a route out: NAT, and the list on a link with a leased address."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final, NamedTuple
 
+from gitops_ctl.devices.consequences.filters.model import TCP
 from gitops_ctl.devices.consequences.filters.packets import (
     NO_PACKETS,
     PacketSet,
@@ -11,16 +12,20 @@ from gitops_ctl.devices.consequences.filters.packets import (
     build_replies,
     unite_packets,
 )
-from gitops_ctl.devices.consequences.model import Cause, Fault, Level
+from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.routing.delivery import Exchange
+from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import ANSWERING, WAY_OUT, HostNeeds, select_web
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
 from gitops_ctl.devices.consequences.routing.nat import find_outside_addresses, list_translations, rewrite
+from gitops_ctl.devices.consequences.routing.scope import ListEdit
 from gitops_ctl.devices.consequences.routing.segments import find_filter
 from gitops_ctl.devices.consequences.routing.verdicts import Loss
 from gitops_ctl.devices.consequences.switch import Interface, Switch
 
 _SETTLE_NAT: Final = "translate them there too, or consent if the next router does"
+_SETTLE_BORDER: Final = "permit their traffic in the list, or consent"
+_BGP_PORT: Final = 179
 _Key = tuple[str, str]
 
 
@@ -57,6 +62,23 @@ def judge_edges(before: HostNeeds, after: HostNeeds) -> Loss | None:
     new = _find_exits(after, after)
     loss = _judge_translation(old, new) or _judge_leased_links(old, new)
     return loss if loss and after.may_leave else None
+
+
+def list_closed_borders(state: RoutedNetwork, edits: Iterable[ListEdit]) -> Iterator[Consequence]:
+    """Yield the links to unmanaged routers whose list newly lets no TCP through. Who is behind those is not known."""
+    for place, is_inbound, denied, passing in edits:
+        applied = place.inbound if is_inbound else place.outbound
+        neighbors = {item for item in state.borders.attachments if item.router == place.router}
+        if applied is None or place not in neighbors or len(neighbors) < 2:
+            continue
+        # With NAT, the answers go to the router's own address.
+        own = () if place.features.translates else tuple((item.first, item.last) for item in place.subnets)
+        through = (ANSWERING & build_packets(protocol=TCP)) - build_packets(destination=own)
+        through -= build_packets(source_port=_BGP_PORT) | build_packets(destination_port=_BGP_PORT)
+        if denied & through and not passing & through:
+            causes = (explain_denial(place.device, applied, through, stopped="TCP"),)
+            found = Consequence(Level.UNKNOWN, Effect.FAR_END_UNKNOWN, place.device, 0, (place.interface.name,), causes)
+            yield found._replace(doubt="the routers beside it are not managed", remedy=_SETTLE_BORDER)
 
 
 def list_outside_addresses(hosts: HostNeeds) -> list[int] | None:

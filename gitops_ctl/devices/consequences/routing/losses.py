@@ -9,6 +9,7 @@ from gitops_ctl.devices.consequences.paths import VlanPaths
 from gitops_ctl.devices.consequences.routing.bgp_losses import list_last_sessions, list_lost_sessions
 from gitops_ctl.devices.consequences.routing.bgp_sessions import route_network
 from gitops_ctl.devices.consequences.routing.differences import Differences
+from gitops_ctl.devices.consequences.routing.edges import list_closed_borders
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.host_subnets import NEED_NAMES, HostSubnets
@@ -71,12 +72,7 @@ class RouteJudge:
             return
 
         if self._affects_routers:
-            yield from list_host_losses(
-                HostSubnets(self._paths, self._before, self._after), self._differences, self._scope
-            )
-            yield from {
-                item.name: item for item in list_last_sessions(self._before, self._after, self._differences)
-            }.values()
+            yield from self._list_routed_losses()
         before = SwitchNeeds(self._before)
         after = SwitchNeeds(self._after)
         logins = LoginJudge(self._before, before, after, self._differences)
@@ -86,6 +82,16 @@ class RouteJudge:
             clients = logins.list_clients(self._change.after.switches[device])
             if self._concerns_logins(device, clients) and (found := logins.judge(device, clients)):
                 yield found
+
+    def _list_routed_losses(self) -> Iterator[Consequence]:
+        subnets = HostSubnets(self._paths, self._before, self._after)
+        found = list(list_host_losses(subnets, self._differences, self._scope))
+        yield from found
+        if not any(item.needs_consent for item in found):
+            yield from list_closed_borders(self._after, self._scope.list_edits)
+        yield from {
+            item.name: item for item in list_last_sessions(self._before, self._after, self._differences)
+        }.values()
 
     def _concerns_logins(self, device: str, clients: Sequence[Clients]) -> bool:
         if not clients or device in self._edited:

@@ -181,7 +181,7 @@ class PolicyEntry(SummaryPart, frozen=True):
     """An entry of a route map. One of its lists must permit a route, unless it has none.
 
     Attributes:
-        is_uncomputed: it also matches something else, such as a community.
+        is_uncomputed: it also matches something else, such as a community, or sets a next hop.
     """
 
     permits: bool = True

@@ -105,11 +105,15 @@ class RouteTables:
         """Return the routes that a router may have in its table for exactly this prefix."""
         return self._find(prefix).select(router)
 
+    def find_spread(self, prefix: Prefix) -> Spread:
+        """Return who learns exactly this prefix by BGP."""
+        return self._find(prefix).bgp
+
     def find_announcements(self, address: int) -> dict[Session, Belief]:
         """Return the sessions on which a neighbor that is not managed gets a route to an address, but the default one."""
         found: dict[Session, Belief] = {}
         for prefix in self.list_matching(address)[:-1]:
-            for session, belief in self._find(prefix).bgp.announced.items():
+            for session, belief in self.find_spread(prefix).announced.items():
                 found[session] = max(belief, found.get(session, belief))
         return found
 

@@ -103,7 +103,7 @@ def test_translated_hosts_need_only_the_announcement_of_their_pool():
         "ip nat pool OUT 198.20.0.1 198.20.0.9 prefix-length 24; ip nat inside source list INSIDE pool OUT overload; "
         f"{NEIGHBOR} remote-as 64501; network 198.20.0.0; network 192.0.2.0 mask 255.255.255.192"
     )
-    assert not name_held(campus.judge(f"dist: {BGP}; no network 192.0.2.0 mask 255.255.255.192"))
+    assert not name_held(campus.judge(f"dist: {BGP}; no network 192.0.2.0 mask 255.255.255.192")) & ANNOUNCED
     assert name_held(campus.judge("dist: no ip route 198.20.0.0 255.255.255.0 Null0")) == ANNOUNCED
 
 
@@ -188,3 +188,22 @@ def test_internal_sessions_run_over_the_routes_to_the_loopbacks(ticket, is_held)
     held = [item for item in build_internal().judge(ticket) if item.needs_consent]
     assert ("acc-1:way-out-10" in name_held(held)) == bool(held) == is_held
     assert all(f"{item.causes[0].device}: " in ticket for item in held)
+
+
+@pytest.mark.parametrize(
+    ("setup", "ticket", "is_held"),
+    [
+        ("network 192.0.2.0", filter_routes("permit 192.0.2.0/24", "out"), False),
+        ("network 192.0.2.0", filter_routes("permit 192.0.2.0/25", "out"), True),
+        ("network 192.0.2.0", f"{BGP}; no network 192.0.2.0; redistribute static", False),
+        ("network 192.0.2.0", f"route-map OUT permit 10; set community no-export; {NEIGHBOR} route-map OUT out", True),
+        (f"network 192.0.2.0; neighbor {PROVIDER} default-originate", filter_routes("permit 0.0.0.0/0", "in"), True),
+        ("network 192.0.2.0; neighbor 198.20.0.1 remote-as 1", filter_routes("permit 192.0.2.0/24", "out"), True),
+    ],
+)
+def test_without_hosts_an_edit_is_cleared_if_each_prefix_stays(setup, ticket, is_held):
+    campus = Campus({}).edit(
+        "edge: int gi1; ip address 203.0.113.2 255.255.255.252; exit; ip route 192.0.2.0 255.255.255.0 Null0; "
+        f"{NEIGHBOR} remote-as 64501; {setup}"
+    )
+    assert bool(name_held(campus.judge(f"edge: {ticket}"))) == is_held

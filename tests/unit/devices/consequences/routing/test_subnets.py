@@ -175,3 +175,14 @@ def test_the_loss_of_an_empty_subnet_is_a_risk():
     campus = build_static().edit("dist: vlan 40; int vlan40; ip address 198.18.0.1 255.255.255.0")
     (found,) = (item for item in campus.judge(f"dist: {NO_DEFAULT}") if item.vlan == 40)
     assert (found.effect, found.needs_consent) == (Effect.SUBNET_CUT, False)
+
+
+@pytest.mark.parametrize(
+    ("entries", "is_held"), [("permit icmp any any; deny ip any any", True), ("permit tcp any any established", False)]
+)
+def test_a_router_without_hosts_must_pass_the_answers_for_those_behind_it(entries, is_held):
+    campus = Campus({}).edit(
+        "edge: int gi1; ip address 198.18.0.1 255.255.255.252; int gi2; ip address 203.0.113.2 255.255.255.252; exit; "
+        f"ip route 0.0.0.0 0.0.0.0 {PROVIDER}; ip route 192.0.2.0 255.255.255.0 198.18.0.2"
+    )
+    assert name_held(campus.judge(f"edge: {apply_list(entries, 'gi2')}")) == ({"edge:port-Gi2"} if is_held else set())

@@ -30,6 +30,7 @@ from gitops_ctl.devices.drivers.iosxe.config.summary.values import read_number
 _PREFIX_LISTS: Final = "ipv4_address_prefix_lists"
 _ACCESS_LISTS: Final = "ipv4_address_access_lists"
 _MULTIHOP_KEYS: Final = ("ebgp_multihop", "ebgp_multihop_max_hop", "ttl_security_hops", "disable_connected_check")
+_WELL_KNOWN: Final = frozenset(("no-export", "no-advertise", "local-AS"))
 _MAX_TEMPLATES: Final = 8
 """IOS allows no longer chain of them."""
 
@@ -126,7 +127,7 @@ class BgpReader:
                 access_lists=tuple(
                     read_access_lists(self._configuration, map(str, get_list(item, "match", _ACCESS_LISTS))).values()
                 ),
-                is_uncomputed=bool(get_object(item, "match").keys() - {_PREFIX_LISTS, _ACCESS_LISTS}),
+                is_uncomputed=_is_uncomputed(item),
             )
             for item in sorted(items, key=lambda item: read_number(item.get("seq")))
         )
@@ -142,6 +143,15 @@ class BgpReader:
             longest = read_number(item.get("less_equal"), 32 if "greater_equal" in item else prefix.length)
             rules.append(PrefixRule(item.get("action") != "deny", prefix, shortest, longest))
         return tuple(rules)
+
+
+def _is_uncomputed(entry: JsonObject) -> bool:
+    """Return True if an entry of a route map matches more than prefixes, or sets what can stop a route further on."""
+    sets = get_object(entry, "set")
+    may_stop = any("next_hop" in key for key in sets) or not _WELL_KNOWN.isdisjoint(
+        map(str, get_list(sets, "communities"))
+    )
+    return may_stop or bool(get_object(entry, "match").keys() - {_PREFIX_LISTS, _ACCESS_LISTS})
 
 
 def _find(parent: JsonObject, key: str, name_key: str, name: JsonValue) -> JsonObject:
