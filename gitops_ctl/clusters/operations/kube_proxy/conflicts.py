@@ -13,12 +13,15 @@ from gitops_ctl.core.json_value import JsonScalar, JsonValue
 from gitops_ctl.documents.edit.values import to_token
 
 AGENT_OPTIONS: Final = {
+    "kubeProxyReplacement": "kube-proxy-replacement",
     "socketLB.hostNamespaceOnly": "bpf-lb-sock-hostns-only",
     "socketLB.enabled": "bpf-lb-sock",
     "bpf.masquerade": "enable-bpf-masquerade",
     "bpf.hostLegacyRouting": "enable-host-legacy-routing",
     "bpf.datapathMode": "datapath-mode",
     "bandwidthManager.bbr": "enable-bbr",
+    "enableIPv4BIGTCP": "enable-ipv4-big-tcp",
+    "enableIPv6BIGTCP": "enable-ipv6-big-tcp",
     "kubeProxyReplacementHealthzBindAddr": "kube-proxy-replacement-healthz-bind-address",
     "loadBalancer.mode": "bpf-lb-mode",
     "loadBalancer.dsrDispatch": "bpf-lb-dsr-dispatch",
@@ -83,7 +86,10 @@ def _uses_bpf_host_routing(settings: Settings) -> bool:
 
 
 def _needs_bpf_host_routing(settings: Settings) -> bool:
-    return settings["bpf.datapathMode"].startswith("netkit") or settings["bandwidthManager.bbr"] == "true"
+    mode = settings["bpf.datapathMode"]
+    may_run_netkit = mode.startswith("netkit") or (mode == "auto" and settings["kubeProxyReplacement"] == "true")
+    tunings = ("bandwidthManager.bbr", "enableIPv4BIGTCP", "enableIPv6BIGTCP")
+    return may_run_netkit or any(settings[name] == "true" for name in tunings)
 
 
 def _can_leave_bpf_host_routing(settings: Settings) -> bool:
@@ -100,6 +106,11 @@ def _starts_balancing_pod_sockets(settings: Settings) -> bool:
 
 def _starts_bpf_host_routing(settings: Settings) -> bool:
     return not settings["bpf.hostLegacyRouting"] and _can_leave_bpf_host_routing(settings)
+
+
+def _may_start_netkit(settings: Settings) -> bool:
+    is_veth = settings["bpf.hostLegacyRouting"] == "true"
+    return settings["bpf.datapathMode"] == "auto" and settings["kubeProxyReplacement"] != "true" and not is_veth
 
 
 def _binds_health_port(settings: Settings) -> bool:
@@ -197,7 +208,7 @@ CONFLICTS: Final = (
     ),
     ReplacementConflict(
         name="hostRouting",
-        effect="netkit and BBR need BPF host routing, with which CoreDNS loses Talos's host DNS",
+        effect="netkit, BBR and BIG TCP need BPF host routing, with which CoreDNS loses Talos's host DNS",
         source="https://github.com/cilium/cilium/issues/35153",
         is_possible=_must_use_bpf_host_routing,
         signs=Signs(),
@@ -214,11 +225,11 @@ CONFLICTS: Final = (
     ),
     ReplacementConflict(
         name="kubeSpanRouting",
-        effect="netkit and BBR need BPF host routing, with which Pod traffic bypasses KubeSpan",
+        effect="netkit, BBR and BIG TCP need BPF host routing, with which Pod traffic bypasses KubeSpan",
         source="https://github.com/siderolabs/talos/issues/9043",
         is_possible=_must_use_bpf_host_routing,
         signs=Signs(),
-        advice="turn netkit and BBR off",
+        advice="turn netkit, BBR and BIG TCP off",
     ),
     ReplacementConflict(
         name="healthPort",
@@ -259,6 +270,15 @@ CONFLICTS: Final = (
         is_possible=_starts_bpf_host_routing,
         fix=_LEGACY_ROUTING,
         advice="which keeps today's behavior, or choose false",
+        is_precaution=True,
+    ),
+    ReplacementConflict(
+        name="autoDatapath",
+        effect="with the replacement, bpf.datapathMode: auto can change from veth to netkit under running Pods, and the agents then do not start",
+        source="https://github.com/cilium/cilium/blob/v1.20.6/pkg/datapath/connector/config.go",
+        is_possible=_may_start_netkit,
+        fix=("bpf.datapathMode", "veth"),
+        advice="which keeps today's behavior",
         is_precaution=True,
     ),
 )

@@ -1,22 +1,25 @@
-"""Find Cilium values in Argo CD Applications: parameters, inline values and value files."""
+"""Find Cilium values in Argo CD Applications: parameters, inline values and value files.
 
+The order of the sources is that of "Helm Value Precedence" in the user guide of Argo CD.
+"""
+
+import re
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
+from gitops_ctl.clusters.operations.kube_proxy.values.argocd_files import ValueFiles, check_argo_source
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, YamlDocument, resolve_path
 from gitops_ctl.clusters.operations.kube_proxy.values.helm import UmbrellaChart, umbrella_values
 from gitops_ctl.clusters.operations.kube_proxy.values.layers import (
-    check_layer_source,
-    file_layer,
     is_cilium,
+    list_single_layer,
     nest_layer,
 )
 from gitops_ctl.clusters.operations.kube_proxy.values.model import CiliumDeployment, ValuesLayer
 from gitops_ctl.core.json_fields import (
     get_strings,
 )
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.edit.editor import EmbeddedLocation
 
 
@@ -41,12 +44,13 @@ def _parse_application(
     sources = _sources(get_object(document.obj, "spec"), "/spec")
     deployments = []
     for pointer_prefix, source in sources:
-        umbrella = umbrellas.get(resolve_path("", get_str(source, "path"))) if get_str(source, "path") else None
-        if umbrella is None and not is_cilium(get_str(source, "chart")):
+        umbrella = _find_umbrella(source, umbrellas)
+        if umbrella is None and not _is_cilium_chart(source):
             continue
-        layers = _LayerBuilder(repository, document, [obj for _, obj in sources]).build(
-            pointer_prefix, source, umbrella
+        builder = _LayerBuilder(
+            repository, _HelmOptions(document, f"{pointer_prefix}/helm", get_object(source, "helm")), source, umbrella
         )
+        layers = builder.build([obj for _, obj in sources])
         version = umbrella.version if umbrella else get_str(source, "targetRevision")
         position = (document.file, document.index, tuple(layers))
         deployments.append(
@@ -58,15 +62,38 @@ def _parse_application(
 def _parse_application_set(document: YamlDocument, umbrellas: Mapping[str, UmbrellaChart]) -> list[CiliumDeployment]:
     sources = _sources(get_object(document.obj, "spec", "template", "spec"), "")
     for _, source in sources:
-        path = get_str(source, "path")
-        if is_cilium(get_str(source, "chart")) or (path and resolve_path("", path) in umbrellas):
+        if _is_cilium_chart(source) or _find_umbrella(source, umbrellas):
             message = "an edit of the ApplicationSet would change every Application that it generates"
             refusal = ("ApplicationSet", message)
             return [CiliumDeployment("ApplicationSet", document.name, document.file, document.index, refusal=refusal)]
     return []
 
 
+def _is_cilium_chart(source: JsonObject) -> bool:
+    """Return True if a source names Cilium's chart in `chart`, or as the page "OCI" of the user guide does."""
+    url = get_str(source, "repoURL")
+    path = get_str(source, "path")
+    if get_str(source, "chart"):
+        return is_cilium(get_str(source, "chart"))
+    if source.keys() & {"directory", "kustomize", "plugin"}:
+        return False  # an image of manifests
+    if url.startswith("oci://"):
+        return is_cilium(url) and path in (".", "./", "")
+    is_registry = (
+        bool(url) and re.fullmatch(r"[\w.-]+(:\d+)?(/.*)?", url) is not None
+    )  # a Git URL has a scheme or a user
+    return is_registry and is_cilium(path)
+
+
+def _find_umbrella(source: JsonObject, umbrellas: Mapping[str, UmbrellaChart]) -> UmbrellaChart | None:
+    path = get_str(source, "path")
+    is_image = get_str(source, "repoURL").startswith("oci://") and _is_cilium_chart(source)
+    return umbrellas.get(resolve_path("", path)) if path and not is_image else None
+
+
 def _sources(spec: JsonObject, pointer_prefix: str) -> list[tuple[str, JsonObject]]:
+    if dry := get_object(spec, "sourceHydrator", "drySource"):
+        return [(f"{pointer_prefix}/sourceHydrator/drySource", dry)]
     several = get_list(spec, "sources")
     if several:
         return [
@@ -77,66 +104,93 @@ def _sources(spec: JsonObject, pointer_prefix: str) -> list[tuple[str, JsonObjec
     return [(f"{pointer_prefix}/source", get_object(spec, "source"))]
 
 
+@dataclass(frozen=True, slots=True)
+class _HelmOptions:
+    """The `helm` of a source, or of a file that overrides it, and its `pointer` in the `document`."""
+
+    document: YamlDocument
+    pointer: str
+    fields: JsonObject
+
+
 class _LayerBuilder:
-    """Lists the places that one Argo CD Application takes Helm values from, highest precedence first."""
+    """Lists the places that one source of an Argo CD Application takes Helm values from, highest precedence first."""
 
-    def __init__(self, repository: RepositoryFiles, document: YamlDocument, sources: Sequence[JsonObject]) -> None:
+    def __init__(
+        self, repository: RepositoryFiles, own: _HelmOptions, source: JsonObject, umbrella: UmbrellaChart | None
+    ) -> None:
         self._repository = repository
-        self._document = document
-        self._sources = sources
+        self._own = own
+        self._source = source
+        self._umbrella = umbrella
+        self._prefix = umbrella.key if umbrella else ""
+        self._options = [*self._list_overrides(), own]
 
-    def build(self, pointer_prefix: str, source: JsonObject, umbrella: UmbrellaChart | None) -> list[ValuesLayer]:
-        helm = get_object(source, "helm")
-        prefix = umbrella.key if umbrella else ""
-        layers = self._inline(f"{pointer_prefix}/helm", helm, prefix)
-        files = get_strings(helm, "valueFiles")
-        layers += [self._file(path, source, prefix) for path in reversed(files)]
-        if umbrella is not None:
-            layers.append(self._check_source(umbrella_values(self._repository, umbrella), source))
+    def build(self, sources: Sequence[JsonObject]) -> list[ValuesLayer]:
+        files = ValueFiles(self._repository, self._own.document.name, self._source, sources, self._prefix)
+        ignores_missing = get_bool(self._find("ignoreMissingValueFiles").fields, "ignoreMissingValueFiles")
+        entries = get_strings(self._find("valueFiles").fields, "valueFiles")
+
+        layers = [*self._list_parameters(), *self._list_inline()]
+        layers += files.list_layers(entries, ignores_missing=ignores_missing)
+        if self._umbrella is not None:
+            defaults = umbrella_values(self._repository, self._umbrella)
+            layers.append(check_argo_source(self._repository, defaults, self._source))
         if not any(layer.preferred for layer in layers):
-            layers.append(self._layer("E", f"{pointer_prefix}/helm/valuesObject", "helm.valuesObject"))
+            layers.append(self._layer("E", self._own, "valuesObject"))
         return layers
 
-    def _inline(self, pointer_prefix: str, helm: JsonObject, prefix: str) -> list[ValuesLayer]:
+    def _list_overrides(self) -> list[_HelmOptions]:
+        """Return the options of the `.argocd-source` files beside a chart; see "Store Overrides In Git"."""
+        if self._umbrella is None:
+            return []
+        application = self._own.document
+        suffixes = (f"-{application.namespace}_{application.name}", f"-{application.name}", "")
+        files = [resolve_path(self._umbrella.directory, f".argocd-source{suffix}.yaml") for suffix in suffixes]
+        documents = [
+            document for file in files if file in self._repository for document in self._repository.documents(file)
+        ]
+        return [_HelmOptions(document, "/helm", get_object(document.obj, "helm")) for document in documents]
+
+    def _find(self, field: str) -> _HelmOptions:
+        """Return the options that decide a field. An override is a JSON merge patch, so it replaces a list or a text."""
+        return next((options for options in self._options if field in options.fields), self._own)
+
+    def _list_parameters(self) -> list[ValuesLayer]:
         layers = []
-        if get_objects(helm, "parameters"):
-            parameters = self._layer("F", f"{pointer_prefix}/parameters", "helm.parameters")
-            names = f"{prefix}." if prefix else ""
-            layers.append(replace(parameters, form="list", names=names, preferred=False))
-        if "valuesObject" in helm:
-            layers.append(nest_layer(self._layer("E", f"{pointer_prefix}/valuesObject", "helm.valuesObject"), prefix))
-        elif "values" in helm:
-            text = self._layer("D", f"{pointer_prefix}/values", "helm.values")
-            layers.append(nest_layer(replace(text, inner=(EmbeddedLocation(0, ""),)), prefix))
+        # Helm applies `--set-file` last.
+        options = self._find("fileParameters")
+        for item in get_objects(options.fields, "fileParameters"):
+            layer = self._layer("F", options, "fileParameters")
+            name = get_str(item, "name")
+            message = f"{layer.description} sets {name} from {get_str(item, 'path')}, and overrides all other values"
+            layers += list_single_layer(layer.block("SetFlag", message), name, prefix=self._prefix)
+
+        options = self._find("parameters")
+        if get_objects(options.fields, "parameters"):
+            names = f"{self._prefix}." if self._prefix else ""
+            layers.append(replace(self._layer("F", options, "parameters"), form="list", names=names, preferred=False))
         return layers
 
-    def _layer(self, shape: str, pointer: str, description: str) -> ValuesLayer:
-        document = self._document
-        return ValuesLayer(
-            shape, document.file, f"{description} of Application {document.name}", document.index, pointer
-        )
+    def _list_inline(self) -> list[ValuesLayer]:
+        """Return the layers of `valuesObject`, or else of `values`: Argo CD does not merge the two."""
+        objects = [options for options in self._options if options.fields.get("valuesObject") is not None]
+        layers = [self._layer("E", options, "valuesObject") for options in objects]
+        if not layers and "values" in (options := self._find("values")).fields:
+            layers.append(replace(self._layer("D", options, "values"), inner=(EmbeddedLocation(0, ""),)))
+        return [nest_layer(layer, self._prefix) for layer in layers]
 
-    def _file(self, path: str, source: JsonObject, prefix: str) -> ValuesLayer:
-        shape = "I" if prefix else "G"
-        if path.startswith("$"):
-            ref, _, rest = path[1:].partition("/")
-            named = next((source for source in self._sources if get_str(source, "ref") == ref), None)
-            if named is None:
-                return ValuesLayer(shape, "", path).block("RefMissing", f"no source has the ref {ref}")
-            layer = file_layer(self._repository, resolve_path("", rest), shape=shape, description=rest, prefix=prefix)
-            if layer.blocked_reason == "FileMissing" and self._repository.origin is None:
-                message = f"{rest} is in another repository, {redact_text(get_str(named, 'repoURL'))}"
-                return layer.block("OtherRepository", message)
-            return self._check_source(layer, named)
-        if "chart" in source or "://" in path:
-            message = f"{path} is part of the chart"
-            return ValuesLayer(shape, "", path, blocked_reason="InsideChart", blocked_message=message, preferred=False)
-        file = resolve_path("", path[1:]) if path.startswith("/") else resolve_path(get_str(source, "path"), path)
-        return self._check_source(
-            file_layer(self._repository, file, shape=shape, description=file or path, prefix=prefix), source
+    def _layer(self, shape: str, options: _HelmOptions, field: str) -> ValuesLayer:
+        document = options.document
+        layer = ValuesLayer(
+            shape,
+            document.file,
+            f"helm.{field} of Application {document.name}",
+            document.index,
+            f"{options.pointer}/{field}",
         )
-
-    def _check_source(self, layer: ValuesLayer, source: JsonObject) -> ValuesLayer:
-        url = get_str(source, "repoURL")
-        revision = get_str(source, "targetRevision")
-        return check_layer_source(self._repository, layer, url=url, revision=revision)
+        if options is self._own:
+            return layer
+        # The file is read from the source's revision, and a tool such as the image updater may rewrite it.
+        layer = replace(layer, description=f"helm.{field} in {document.file}", preferred=False)
+        return check_argo_source(self._repository, layer, self._source)

@@ -7,8 +7,8 @@ from typing import Final, Literal
 
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import format_value
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles
-from gitops_ctl.clusters.operations.kube_proxy.values.model import CiliumDeployment, ValuesLayer
-from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_object, get_str
+from gitops_ctl.clusters.operations.kube_proxy.values.model import UNKNOWN_VALUE, CiliumDeployment, ValuesLayer
+from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_bool, get_object, get_str
 from gitops_ctl.documents.edit.editor import (
     ABSENT,
     Absent,
@@ -176,6 +176,9 @@ class LayerStack:
         """Return the YAML edits that make `layer` set `values`: first those that replace, then those that add."""
         if layer.form == "list":
             return self._list_edits(layer, values)
+        if layer.form == "single":
+            before = self._value_at_path(layer, ())
+            return [self._edit(layer, (), "replace", before, to_token(value)) for value in values.values()]
         missing = {key: value for key, value in values.items() if isinstance(self._value(layer, key), Absent)}
         present = [key for key in values if key not in missing]
         edits = [
@@ -193,6 +196,8 @@ class LayerStack:
         return edits
 
     def _check_layer(self, index: int, layer: ValuesLayer) -> None:
+        if layer.form == "single":
+            return  # its key is known, even if its value is not
         if layer.blocked_reason and layer.blocked_reason != "PinnedSource":
             self.unreadable[index] = (layer.blocked_reason, layer.blocked_message)
             return
@@ -206,10 +211,18 @@ class LayerStack:
             self.unreadable[index] = (error.reason, f"{layer.file}, {error.message}")
 
     def _value(self, layer: ValuesLayer, key: str = "") -> MaybeValue:
+        if layer.form == "single":
+            return self._read_single(layer) if key == layer.names else ABSENT
         if layer.form == "list" and key:
             index = self._find_item(layer, key)
             return ABSENT if index is None else self._value_at_path(layer, (str(index), "value"))
         return self._value_at_path(layer, tuple(key.split(".")) if key else ())
+
+    def _read_single(self, layer: ValuesLayer) -> MaybeValue:
+        if layer.blocked_reason:
+            return UNKNOWN_VALUE
+        value = self._value_at_path(layer, ())
+        return value.strip().strip("'\"") if isinstance(value, str) else value  # Flux takes quotes off
 
     def _value_at_path(self, layer: ValuesLayer, steps: tuple[str, ...]) -> MaybeValue:
         pointer, inner = _resolve_pointer(layer, steps)
@@ -218,9 +231,15 @@ class LayerStack:
     def _find_item(self, layer: ValuesLayer, name: str) -> int | None:
         items = self._value_at_path(layer, ())
         desired = layer.names + name
-        indexes = [n for n, item in enumerate(items) if _is_named(item, desired)] if isinstance(items, list) else []
-        # The last of several parameters with one name wins.
-        return indexes[-1] if indexes else None
+        if not isinstance(items, list):
+            return None
+        # The last of several parameters with one name wins. Helm applies `--set-string` after `--set`.
+        ranks = [
+            (get_bool(item, "forceString"), index)
+            for index, item in enumerate(items)
+            if isinstance(item, Mapping) and get_str(item, "name") == desired
+        ]
+        return max(ranks)[1] if ranks else None
 
     def _list_edits(self, layer: ValuesLayer, values: Mapping[str, JsonScalar]) -> list[YamlEdit]:
         edits = []
@@ -282,6 +301,7 @@ def compute_changes(
     """
     changes: dict[ValuesLayer, dict[str, JsonScalar]] = {}
     kept: list[str] = []
+    for_new_keys = target.kept_equal or target  # a single value has no room for another key
     for key, value in desired.values.items():
         setters = layers.setters(key)
         current = setters[0].value if setters else ABSENT
@@ -289,8 +309,11 @@ def compute_changes(
             continue
         if key in (HOST, PORT) and key not in desired.further and _keeps_host(layers, key, kept):
             continue
-        layer = setters[0].layer if setters and key != KEY else target
+        layer = target if key == KEY else setters[0].layer if setters else for_new_keys
         changes.setdefault(layer, {})[key] = value
+        for other in setters:
+            if other.layer == layer.kept_equal and not is_equivalent(other.value, value):
+                changes.setdefault(other.layer, {})[key] = value
     return changes, kept + _host_notes(layers, desired, changes)
 
 
@@ -346,7 +369,3 @@ def _resolve_pointer(layer: ValuesLayer, steps: tuple[str, ...]) -> tuple[str, t
         return layer.pointer + format_pointer(steps), ()
     last = layer.inner[-1]
     return layer.pointer, (*layer.inner[:-1], EmbeddedLocation(last.document, last.pointer + format_pointer(steps)))
-
-
-def _is_named(item: JsonValue, name: str) -> bool:
-    return isinstance(item, Mapping) and get_str(item, "name") == name

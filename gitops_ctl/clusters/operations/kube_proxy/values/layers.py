@@ -85,3 +85,14 @@ def nest_layer(layer: ValuesLayer, prefix: str) -> ValuesLayer:
         deeper = EmbeddedLocation(last.document, format_pointer((*parse_pointer(last.pointer), prefix)))
         return replace(layer, shape="I", inner=(*layer.inner[:-1], deeper))
     return replace(layer, shape="I", pointer=layer.pointer + format_pointer((prefix,)))
+
+
+def list_single_layer(layer: ValuesLayer, name: str, *, prefix: str) -> list[ValuesLayer]:
+    """Return the layer as one that sets only the dotted `name`; nothing if that is no value of Cilium.
+
+    `prefix` is the key of Cilium's values in an umbrella chart.
+    """
+    names = f"{prefix}." if prefix else ""
+    if not name.startswith(names):
+        return []
+    return [replace(layer, form="single", names=name.removeprefix(names), inner=(), preferred=False)]

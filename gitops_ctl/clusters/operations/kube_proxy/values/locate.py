@@ -4,11 +4,16 @@ The search is offline and sees only the files it is given. It never guesses: if 
 text is generated, it raises an error that lists the values to set manually.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
-from gitops_ctl.clusters.operations.kube_proxy.cilium_features import describe_blocking, find_in_values
+from gitops_ctl.clusters.operations.kube_proxy.cilium_features import (
+    describe_blocking,
+    find_in_values,
+    list_start_failures,
+)
 from gitops_ctl.clusters.operations.kube_proxy.values.argocd import find_argo
 from gitops_ctl.clusters.operations.kube_proxy.values.edits import (
     KEY,
@@ -40,7 +45,7 @@ from gitops_ctl.clusters.operations.kube_proxy.values.needs import find_needs
 from gitops_ctl.clusters.operations.kube_proxy.values.sharing import find_consumers
 from gitops_ctl.clusters.operations.kube_proxy.values.talos import find_talos
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonScalar, JsonValue, get_object
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, is_equivalent, splice_with_notes
 
 _CILIUM_KEYS: Final = frozenset(
@@ -122,7 +127,7 @@ def search(repository: RepositoryFiles) -> ValuesSearch:
     used = {layer.file for deployment in result.deployments for layer in deployment.layers}
     for umbrella in umbrellas.values():
         wrapped = build_umbrella_deployment(repository, umbrella)
-        if not any(layer.file in used for layer in wrapped.layers):
+        if not any(file == wrapped.layers[0].file or file.startswith(f"{umbrella.directory}/") for file in used):
             result.deployments.append(wrapped)
     manifests, traces = find_talos(repository)
     result.fallbacks += [*find_helmfile(repository), *manifests]
@@ -131,6 +136,10 @@ def search(repository: RepositoryFiles) -> ValuesSearch:
     result.fallbacks += [plain for plain in find_plain(repository) if plain.file not in used]
     result.mentions += [*traces, *find_mentions(repository)]
     return result
+
+
+def _look_up_patched(layers: LayerStack, patch: JsonObject, name: str) -> JsonValue:
+    return patch[name] if name in patch else layers.lookup(name)
 
 
 class _Planner:
@@ -196,11 +205,12 @@ class _Planner:
             *self._findings,
             *features,
             *deployment.warnings,
-            *self._warnings(deployment, layers, target),
+            *self._warnings(deployment, layers, target, changes),
             *kept,
             *notes,
         ]
-        manual_steps = f"{self._desired.describe(has_host=self._has_host)}, in {target.description}"
+        places = " and ".join(layer.description for layer in (target, target.kept_equal) if layer)
+        manual_steps = f"{self._desired.describe(has_host=self._has_host)}, in {places}"
         location = ValuesLocation(target.file, target.document, target.pointer, target.inner, target.shape)
         return ValuesPlan(
             target.shape,
@@ -306,10 +316,14 @@ class _Planner:
             return []
         version = chart_version(deployment.version, self._desired.chart_version)
         # Each patch may belong to another cluster, so none of them cancels the base or another patch.
-        lookups: list[Callable[[str], JsonValue]] = [layers.lookup, *(patch.get for patch in deployment.patched)]
+        lookups: list[Callable[[str], JsonValue]] = [
+            layers.lookup,
+            *(partial(_look_up_patched, layers, patch) for patch in deployment.patched),
+        ]
         features = dict.fromkeys(name for lookup in lookups for name in find_in_values(lookup, version=version))
         is_off = is_equivalent(layers.lookup(KEY) or False, False)
         blocking = describe_blocking(features, ignored=self._desired.ignored_features)
+        self._findings[:0] = list_start_failures(features)
         if blocking and not is_off:
             hint = f"turn them off in an earlier commit; {_IGNORE_HINT}"
             raise ValuesRefused("FeatureNeedsReplacement", blocking, manual_steps=hint, subject=deployment.file)
@@ -384,7 +398,9 @@ class _Planner:
             notes += [f"{file}, {note}" for note in done.notes]
         return notes
 
-    def _warnings(self, deployment: CiliumDeployment, layers: LayerStack, target: ValuesLayer) -> list[str]:
+    def _warnings(
+        self, deployment: CiliumDeployment, layers: LayerStack, target: ValuesLayer, changed: Collection[ValuesLayer]
+    ) -> list[str]:
         warnings = []
         if chart_version(deployment.version, self._desired.chart_version) is None:
             warnings.append("the chart version is unknown; charts before 1.14 do not accept true and false")
@@ -392,6 +408,7 @@ class _Planner:
         warnings += [
             f"{self._format_position(other.layer)} is overridden and left unchanged"
             for other in layers.setters(KEY)[1:]
+            if other.layer not in changed or other.layer != target.kept_equal
         ]
         own_files = {layer.file for layer in deployment.layers} | set(self._locator.also_sets)
         for other in [*self._search.deployments, *self._search.fallbacks]:
@@ -405,8 +422,10 @@ class _Planner:
         return warnings
 
     def _format_position(self, layer: ValuesLayer) -> str:
+        if layer.form == "single" and layer.blocked_reason:
+            return layer.description
         inner = layer.inner
-        pointer = layer.pointer if inner or layer.form == "list" else f"{layer.pointer}/{KEY}"
+        pointer = layer.pointer if inner or layer.form != "mapping" else f"{layer.pointer}/{KEY}"
         if inner:
             inner = (*inner[:-1], replace(inner[-1], pointer=f"{inner[-1].pointer}/{KEY}"))
         line = self._repository.line(layer.file, layer.document, pointer, inner)

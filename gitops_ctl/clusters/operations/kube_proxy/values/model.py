@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import Literal
+from typing import Final, Literal
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -11,6 +11,9 @@ from gitops_ctl.core.json_fields import (
 )
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.edit.editor import EmbeddedLocation
+
+UNKNOWN_VALUE: Final = "${unknown}"
+"""A value that is set, but that Git does not show. It counts like a variable that is substituted later."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,14 +77,15 @@ class ValuesLayer:
     """One of the sources from which a deployment takes its values.
 
     Attributes:
-        pointer, inner: locate the mapping of values or the list of parameters.
-        form: a mapping, or a list of items with `name` and `value`.
-        names: the prefix of the names in such a list.
+        pointer, inner: locate the mapping of values, the list of parameters, or the single value.
+        form: a mapping, a list of items with `name` and `value`, or a single value as text.
+        names: the prefix of the names in such a list, or the dotted name of the single value.
         description: the location in words.
         blocked_reason: why the layer cannot be read or edited here, as a CamelCase reason; empty if it can.
         blocked_message: the same as a sentence.
         preferred: whether keys that no layer sets may be added here.
         note: what the reviewer should know if this layer is edited.
+        kept_equal: a lower layer that some releases of the tool prefer. If it sets a key too, both are edited.
     """
 
     shape: str
@@ -90,12 +94,13 @@ class ValuesLayer:
     document: int = 0
     pointer: str = ""
     inner: tuple[EmbeddedLocation, ...] = ()
-    form: Literal["mapping", "list"] = "mapping"
+    form: Literal["mapping", "list", "single"] = "mapping"
     names: str = ""
     blocked_reason: str = ""
     blocked_message: str = ""
     preferred: bool = True
     note: str = ""
+    kept_equal: ValuesLayer | None = None
 
     def block(self, reason: str, message: str) -> ValuesLayer:
         """Return the layer marked as one that cannot be read or edited here."""

@@ -38,14 +38,15 @@ def _is_set_elsewhere(deployment: CiliumDeployment) -> bool:
 def _read_layers(deployment: CiliumDeployment, layers: LayerStack) -> GitMode:
     setters = layers.setters(KEY)
     if not setters:
-        if blocked := [message for _, message in map(layers.get_blocker, deployment.layers) if message]:
+        whole = (layer for layer in deployment.layers if layer.form != "single")
+        if blocked := [message for _, message in map(layers.get_blocker, whole) if message]:
             return GitMode(detail=blocked[0])
         return GitMode(Mode.ENABLED, f"{deployment.title}, which leaves it at the chart's default")
 
     # A Secret above this layer rarely has the key. If it has, the same value here does no harm.
     layer = setters[0].layer
     value = str(setters[0].value).strip().lower()
-    if layer.blocked_reason:  # the file is deployed from a tag, and not as it is here
+    if layer.blocked_reason:  # Git does not show the value, or the file is deployed from a tag
         return GitMode(detail=layer.blocked_message)
     if "$" in value or "{" in value:
         return GitMode(detail=f"{KEY} in {layer.file} is substituted later")

@@ -2,11 +2,13 @@
 
 import pytest
 
-from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_values
+from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_config, find_in_values
+from gitops_ctl.clusters.operations.kube_proxy.values.locate import DesiredValues
 from tests.support.clusters.operations.plan_harness import make_harness
 from tests.support.clusters.operations.values import ENABLED, files, planned, refused
 
 NODE_PORT = {"nodePort.enabled": True}
+BBR = {"bandwidthManager.enabled": True, "bandwidthManager.bbr": True}
 
 
 @pytest.mark.parametrize(
@@ -21,12 +23,42 @@ NODE_PORT = {"nodePort.enabled": True}
         ({"bpf.masquerade": True}, (1, 19), ()),
         ({"bpf.masquerade": "false", "bpf.datapathMode": "veth"}, (1, 18), ()),
         ({"bpf.datapathMode": "netkit"}, (1, 20), ("bpf.datapathMode",)),
+        ({"bpf.datapathMode": "auto"}, (1, 20), ("bpf.datapathMode",)),
+        ({"bpf.datapathMode": "${MODE}"}, (1, 20), ("bpf.datapathMode",)),
+        ({"bpf.datapathMode": "auto", "bpf.hostLegacyRouting": True}, (1, 20), ()),
+        ({"bpf.datapathMode": "auto", "bpf.hostLegacyRouting": "${LEGACY}"}, (1, 20), ("bpf.datapathMode",)),
+        (BBR, (1, 20), ("bandwidthManager.bbr",)),
+        ({**BBR, "bandwidthManager.enabled": False}, (1, 20), ()),
+        ({**BBR, "bandwidthManager.bbrHostNamespaceOnly": True}, (1, 20), ()),
+        ({"enableIPv4BIGTCP": True, "enableIPv6BIGTCP": True}, (1, 14), ("enableIPv4BIGTCP", "enableIPv6BIGTCP")),
+        ({"extraConfig.fib-table-id-annotation": "true"}, (1, 20), ("extraConfig.fib-table-id-annotation",)),
         ({"extraConfig.enable-ipv4-egress-gateway": "true"}, (1, 16), ("egressGateway.enabled",)),
         ({"installNoConntrackIptablesRules": True}, (1, 20), ("installNoConntrackIptablesRules",)),
     ],
 )
 def test_which_features_need_the_replacement(values, version, found):
     assert find_in_values(values.get, version=version) == found
+
+
+def test_bbr_blocks_the_way_back_in_git_and_in_the_cluster():
+    repository = files("""
+        === cilium.yaml
+        kind: HelmRelease
+        metadata: {name: cilium}
+        spec:
+          chart: {spec: {chart: cilium, version: 1.20.6}}
+          values:
+            kubeProxyReplacement: true
+            bandwidthManager: {enabled: true, bbr: true}
+    """)
+    config = {"enable-bandwidth-manager": "true", "enable-bbr": "true", "enable-bbr-hostns-only": "false"}
+
+    error = refused(repository, ENABLED)
+
+    assert (error.reason, error.message.split()[-1]) == ("FeatureNeedsReplacement", "bandwidthManager.bbr")
+    ignoring = DesiredValues("enabled", ignored_features=("bandwidthManager.bbr",))
+    assert planned(repository, ignoring).findings == error.findings != ()
+    assert find_in_config(config, version=(1, 20, 6)) == ("bandwidthManager.bbr",)
 
 
 def test_the_layer_that_wins_decides_about_each_feature():

@@ -14,6 +14,7 @@ from tests.support.clusters.operations.values import after, planned, refused
 ISTIO = "kind: HelmRelease\nspec: {chart: {spec: {chart: istiod}}}"
 MASQUERADE = "bpf:\n  masquerade: true"
 NETKIT = f"{MASQUERADE}\n  datapathMode: netkit"
+AUTO = f"{MASQUERADE}\n  datapathMode: auto"
 GVISOR = "apiVersion: node.k8s.io/v1\nkind: RuntimeClass\nhandler: runsc"
 DSR = "loadBalancer:\n  mode: dsr"
 
@@ -63,6 +64,17 @@ def test_a_mere_mention_changes_nothing(other: str) -> None:
         (MASQUERADE, "bpf", {"masquerade": True, "hostLegacyRouting": True}),
         (f"{MASQUERADE}\n  hostLegacyRouting: false", "bpf", {"masquerade": True, "hostLegacyRouting": False}),
         (NETKIT, "bpf", {"masquerade": True, "datapathMode": "netkit"}),
+        (f"{MASQUERADE}\nenableIPv4BIGTCP: true", "bpf", {"masquerade": True}),
+        (
+            f"{AUTO}\n  hostLegacyRouting: false",
+            "bpf",
+            {"masquerade": True, "datapathMode": "veth", "hostLegacyRouting": False},
+        ),
+        (
+            f"{AUTO}\n  hostLegacyRouting: true",
+            "bpf",
+            {"masquerade": True, "datapathMode": "auto", "hostLegacyRouting": True},
+        ),
     ],
 )
 def test_an_unlisted_program_keeps_its_packet_path_unless_the_user_has_chosen(
@@ -74,6 +86,16 @@ def test_an_unlisted_program_keeps_its_packet_path_unless_the_user_has_chosen(
 @pytest.mark.parametrize(("live", "is_proposed"), [(("podSockets",), True), ((), False)])
 def test_a_choice_that_only_the_cluster_shows_is_kept(live: tuple[str, ...], is_proposed: bool) -> None:
     assert ("socketLB" in edit_values(build_repository(), live_signs={}, live_conflicts=live)) is is_proposed
+
+
+def test_the_datapath_auto_is_named_and_pinned_only_where_the_replacement_is_new() -> None:
+    replaced = {"values.yaml": f"kubeProxyReplacement: true\n{AUTO}\n".encode()}
+
+    assert any(note.startswith("autoDatapath:") for note in planned(build_repository(AUTO)).warnings)
+    assert edit_values(replaced, live_signs={})["bpf"] == {"masquerade": True, "datapathMode": "auto"}
+    # Legacy host routing, which KubeSpan needs, would take netkit from the running Pods.
+    with_kubespan = DesiredValues("replaced", live_signs=dict.fromkeys(("kubeSpan", "kubeSpanRouting"), "seen"))
+    assert refused(replaced, with_kubespan).message.startswith("kubeSpanRouting:")
 
 
 def test_a_precaution_that_a_reviewer_removed_is_not_proposed_again() -> None:
