@@ -23,6 +23,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited, ReplyLost, TransientError, Unavailable
 from gitops_ctl.core.system.deferred_cas import defer_system_cas
+from gitops_ctl.core.system.keepalive import enable_keepalive
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, Unauthenticated, WebhookFailed, classify_response
 
@@ -335,10 +336,7 @@ def _create_keepalive_socket(address: aiohttp.abc.AddrInfoType) -> socket.socket
     family, kind, protocol, _, _ = address
     sock = socket.socket(family, kind, protocol)
     sock.setblocking(False)
-    sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-    for option, value in (("TCP_KEEPIDLE", 30), ("TCP_KEEPINTVL", 10), ("TCP_KEEPCNT", 3)):
-        if hasattr(socket, option):
-            sock.setsockopt(socket.IPPROTO_TCP, getattr(socket, option), value)
+    enable_keepalive(sock)
     return sock
 
 

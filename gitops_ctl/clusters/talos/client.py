@@ -64,11 +64,11 @@ _MACHINE_TYPES: Final[Mapping[int, MachineType]] = {
     config_pb2.CONTROL_PLANE: "controlplane",
     config_pb2.WORKER: "worker",
 }
+# No keepalive pings: Talos keeps the default policy of grpc-go, which allows one in five minutes, and closes the
+# connection of a silent call, such as an image pull, at the third that comes too early.
 _OPTIONS: Final = (
     ("grpc.max_receive_message_length", _MAX_MESSAGE_BYTES),
     ("grpc.max_send_message_length", _MAX_MESSAGE_BYTES),
-    ("grpc.keepalive_time_ms", 30_000),
-    ("grpc.keepalive_timeout_ms", 10_000),
     ("grpc.enable_retries", 0),
     ("grpc.enable_http_proxy", 0),
     ("grpc.use_local_subchannel_pool", 1),

@@ -21,6 +21,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Unavailable
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.system.keepalive import enable_keepalive
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.core.tls import build_client_context, load_client_certificate
@@ -173,9 +174,12 @@ class Tunnel:
             expired = to_rfc3339(self._talosconfig.not_after)
             raise ssl.SSLError(1, f"the client certificate of the talosconfig expired at {expired}")
         async with asyncio.timeout(_CONNECT_S):
-            return await asyncio.open_connection(
+            reader, writer = await asyncio.open_connection(
                 self._host, self._port, ssl=self._build_tls_context(), server_hostname=self._host
             )
+        # The channel sends no pings. As for talosctl, TCP notices a machine that has gone away.
+        enable_keepalive(writer.get_extra_info("socket"))
+        return reader, writer
 
     def _build_tls_context(self) -> ssl.SSLContext:
         context = build_client_context(self._talosconfig.ca)

@@ -1,6 +1,7 @@
 """The tunnel reports the exact cause of a failed connection, even if the peer sends it after the handshake."""
 
 import asyncio
+import math
 import socket
 import ssl
 import threading
@@ -10,10 +11,12 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.clusters.talos import client
 from gitops_ctl.clusters.talos.talosconfig import parse_talosconfig
 from gitops_ctl.clusters.talos.tunnel import Tunnel
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.gnoi import channel
 from tests.support.clusters.talos.pki import TalosPki
 
 pytestmark = pytest.mark.ci
@@ -83,6 +86,24 @@ async def test_bytes_go_both_ways_over_one_connection_each(server: Server, pki: 
             data = bytes(size)
             assert await exchanged(tunnel, data) == data
         assert tunnel.failure is None
+
+
+async def test_tcp_notices_a_machine_that_has_gone_away(server: Server, pki: TalosPki):
+    tunnel = Tunnel(server.address, talosconfig=parse_talosconfig(pki.talosconfig()), clock=SystemClock())
+
+    _, writer = await tunnel._connect()
+
+    with closing(writer):
+        assert writer.get_extra_info("socket").getsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE)
+
+
+@pytest.mark.parametrize("options", [client._OPTIONS, channel._OPTIONS], ids=["Talos", "gNOI and gNMI"])
+def test_no_channel_pings_more_often_than_a_go_server_allows(options):
+    """The default policy of grpc-go: one ping in five minutes during a call, and one in two hours otherwise."""
+    settings = dict(options)
+
+    assert settings.get("grpc.keepalive_time_ms", math.inf) > 300_000
+    assert not settings.get("grpc.keepalive_permit_without_calls")
 
 
 async def test_an_alert_after_the_handshake_names_the_client_certificate(pki: TalosPki, tmp_path: Path):
