@@ -2,7 +2,7 @@
 
     python -m tools.generate_talos_types TALOS_CHECKOUT
 
-The table in the repository is that of v1.14.0-rc.1 of https://github.com/siderolabs/talos. Only names of fields and
+The table in the repository is that of v1.15.0 of https://github.com/siderolabs/talos. Only names of fields and
 types are taken from the source. `gitops_ctl/clusters/operations/maintenance/decoding.py` reads the table.
 """
 
@@ -20,7 +20,7 @@ _FIELD = re.compile(r'^\s*(?:\w+\s+)?([^\s/]+)\s+`[^`]*yaml:"([\w-]*)', re.MULTI
 _DOCUMENT = re.compile(r"schemaMeta: v1alpha1/(\w+)\n(?://.*\n)*type (\w+) struct")
 
 _SCALARS = {
-    r"string|(meta\.)?ArgValue|cel\.Expression|(block\.)?(Byte)?Size|InstallDiskSizeMatcher": FieldType.TEXT,
+    r"string|(meta\.)?ArgValue|cel\.Expression|(block\.|meta\.)?(Byte)?Size|InstallDiskSizeMatcher": FieldType.TEXT,
     r"(meta\.)?URL|Endpoint|Base64Bytes": FieldType.TEXT,
     r"bool": FieldType.BOOLEAN,
     r"u?int\d*|os\.FileMode": FieldType.NUMBER,

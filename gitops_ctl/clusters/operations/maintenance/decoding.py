@@ -31,8 +31,12 @@ from gitops_ctl.documents.parsing.scalars import parse_plain_scalar
 TYPES_FILE: Final = Path(__file__).with_name("field_types.json")
 
 _SIZE: Final = re.compile(r"([\d.]{1,30}) *([kmgtpe]?)(i?)b?")
-_READ_WHEN_EMPTY: Final = ("ResolverConfig.searchDomains", "EthernetConfig.wakeOnLan")
-"""Talos 1.14 acts on an empty list there, but drops it when it writes. So it is no change, and is sent with any other."""
+_READ_WHEN_EMPTY: Final = (
+    "ResolverConfig.searchDomains",
+    "EthernetConfig.wakeOnLan",
+    "NetworkLinkIngressConfig.destinationAddresses",
+)
+"""Talos acts on an empty list there, but may drop it when it writes. So it is no change, and is sent with any other."""
 _ZEROS: Final[tuple[JsonValue, ...]] = ("", 0, [], {})
 
 

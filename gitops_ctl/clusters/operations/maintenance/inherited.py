@@ -12,6 +12,7 @@ from msgspec import structs
 from gitops_ctl.api.talos.limits import MAX_ADDED_SETTINGS
 from gitops_ctl.clusters.operations.maintenance.added import OverwrittenValue, encode_added
 from gitops_ctl.clusters.operations.maintenance.config_tree import is_deletion
+from gitops_ctl.clusters.operations.maintenance.replaced_paths import OLDEST_RULES
 from gitops_ctl.clusters.operations.maintenance.settings import list_patch_settings
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.operations.maintenance.start import find_record
@@ -54,7 +55,7 @@ def record_inherited_values(record: ClusterRecord) -> ClusterRecord:
 
 def _list_unrecorded(cluster: Cluster, machine: Machine, rollout: ConfigRollout) -> Iterator[OverwrittenValue]:
     patches = (patch for patch in rollout.patches if patch.selects(machine.name, machine.role))
-    for setting in list_patch_settings(patches):
+    for setting in list_patch_settings(patches, OLDEST_RULES):
         if is_deletion(setting.value):
             yield OverwrittenValue(setting.deleted_id, setting.label, setting.place, None)
         elif setting.may_overwrite and not setting.is_among(cluster.added.get(machine.name, ())):

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from gitops_ctl.clusters.operations.maintenance.overwritten import list_released
-from gitops_ctl.clusters.operations.maintenance.settings import list_patch_settings
+from gitops_ctl.clusters.operations.maintenance.settings import add_older_forms, list_patch_settings
 from gitops_ctl.clusters.operations.maintenance.spec import RERUN_HINT, ConfigRollout
 from gitops_ctl.clusters.operations.maintenance.start import find_record
 from gitops_ctl.clusters.operations.model import Cluster, Machine
@@ -22,7 +22,7 @@ def describe_left_behind(cluster: Cluster) -> str:
         return ""
 
     patches = rollout.patches if isinstance(rollout, ConfigRollout) else ()
-    declared = {id for setting in list_patch_settings(patches) for id in setting.ids}
+    declared = {id for setting in add_older_forms(list_patch_settings(patches)) for id in setting.ids}
     names = {name for added in cluster.added.values() for id, name in added.items() if name and id not in declared}
     if not names:
         return ""

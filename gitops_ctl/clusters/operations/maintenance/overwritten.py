@@ -20,13 +20,21 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import (
     parse_trees,
 )
 from gitops_ctl.clusters.operations.maintenance.decoding import is_known_path
-from gitops_ctl.clusters.operations.maintenance.settings import Setting, list_deleted, list_settings, replace_values
+from gitops_ctl.clusters.operations.maintenance.settings import (
+    Setting,
+    add_older_forms,
+    list_deleted,
+    list_settings,
+    replace_values,
+)
+from gitops_ctl.clusters.operations.plan.versions import Triple
 
 _PRIVATE_SECTIONS: Final = re.compile(
     r"machine\.(files|env|pods|baseRuntimeSpecOverrides|registries\.config|kubelet\.credentialProviderConfig)\b"
     r"|cluster\.(id|inlineManifests|extraManifestHeaders|\w+\.env)\b"
     r"|(Environment|ExtensionService|EtcFile|CRI\w+|Registry(Auth|TLS)|Discovery\w+|SideroLink|Container)Config\b"
-    r"|Kube(\w*Manifest|StaticPod|CredentialProvider|Authentication)Config\b|Kube\w+Config\.env\b"
+    r"|Kube(\w*Manifest|StaticPod|CredentialProvider|Authentication)Config\b|Kube\w+Config\.(env|kubeconfig)\b"
+    r"|(EtcdCA|InlineDataVolume)Config\b|VirtualMachineConfig\.guest\.cloudInit\b"
     r"|.*[eE]ncryption"
 )
 """Files, environments, manifests and logins. Nothing below these paths is recorded."""
@@ -61,32 +69,32 @@ def is_recordable(path: str, value: ConfigTree) -> bool:
 
 
 def list_overwritten(
-    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], known: Collection[OverwrittenValue]
+    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], known: Collection[OverwrittenValue], release: Triple
 ) -> list[OverwrittenValue]:
     """Return a record of each value of `base` whose place has another one in `merged`.
 
     A value of `base` that is among the `known` ones came from a patch itself, so it is not what a revert wants back.
     """
-    before = {setting.id: setting for setting in list_settings(base) if not setting.is_container}
-    after = {setting.id: setting for setting in list_settings(merged) if not setting.is_container}
+    before = {setting.id: setting for setting in list_settings(base, release) if not setting.is_container}
+    after = {setting.id: setting for setting in list_settings(merged, release) if not setting.is_container}
     gone = {setting.steps: setting for id, setting in before.items() if id not in after}
     from_patches = {entry.id for entry in known}
 
     records = []
     for id, setting in after.items():
         if id not in before and (old := gone.pop(setting.steps, None)):
-            earlier = None if old.id in from_patches else _encode(old)
+            earlier = None if old.is_among(from_patches) else _encode(old)
             records.append(OverwrittenValue(id, setting.label, setting.place, earlier))
     return records
 
 
 def list_lost(
-    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]
+    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping], release: Triple
 ) -> list[OverwrittenValue]:
     """Return a record of each value of `base` that the `patches` delete. A revert can only name it."""
     records = {
         old.deleted_id: OverwrittenValue(old.deleted_id, old.label, deletion.place, None)
-        for deletion, old in list_deleted(base, merged, patches)
+        for deletion, old in list_deleted(base, merged, patches, release)
     }
     return list(records.values())[:MAX_ADDED_SETTINGS]
 
@@ -99,6 +107,7 @@ def restore_values(documents: Sequence[ConfigMapping], known: Collection[Overwri
 
 def list_released(known: Iterable[OverwrittenValue], settings: Sequence[Setting]) -> list[OverwrittenValue]:
     """Return the records of the places that patches with these `settings` neither set nor delete."""
+    settings = add_older_forms(settings)
     places = {setting.place for setting in settings if not setting.is_container}
     deleted = [setting.label for setting in settings if is_deletion(setting.value)]
     names = {setting.label for setting in settings}

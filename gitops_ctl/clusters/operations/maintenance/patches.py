@@ -22,21 +22,20 @@ from gitops_ctl.clusters.operations.maintenance.config_tree import (
     join_path,
     parse_trees,
 )
-from gitops_ctl.clusters.operations.maintenance.decoding import format_decoded, is_like_omitted, is_same_value
+from gitops_ctl.clusters.operations.maintenance.decoding import (
+    format_decoded,
+    is_known_path,
+    is_like_omitted,
+    is_same_value,
+)
+from gitops_ctl.clusters.operations.maintenance.replaced_paths import is_replaced
+from gitops_ctl.clusters.operations.plan.versions import Triple
 from gitops_ctl.clusters.talos.limited_effects import LimitedEffect, find_limited_effect
 from gitops_ctl.core.conditions import format_list
 
 IDENTITY: Final = ("apiVersion", "kind", "name")
 _MAX_PASSES: Final = 4
 _ZEROS: Final = ("0", "0s")
-
-REPLACED: Final = re.compile(
-    r"cluster\.network\.(podSubnets|serviceSubnets)|cluster\.apiServer\.auditPolicy|.*\.extraArgs\..*"
-    r"|KubeNetworkConfig\.(podSubnets|serviceSubnets)|Kube(AuditPolicy|CredentialProvider|Authentication)Config\.configuration"
-    r"|KubeStaticPodConfig\.pod|CRIBaseRuntimeSpecConfig\.overrides|BGPInstanceConfig\.(advertise|importRoutes|neighbors)"
-    r"|NetworkRuleConfig\.(ingress|portSelector\.ports)|ImageVerificationConfig\.rules\[\]"
-)
-"""The paths whose value a patch replaces as a whole. `[]` stands for an item of a list."""
 
 TEXT_MAPS: Final = re.compile(
     r"machine\.(sysctls|sysfs|env|node(Labels|Annotations|Taints))|.*\.extraArgs|cluster\.\w+\.env"
@@ -51,6 +50,7 @@ _ITEM_KEYS: Final = {
     "cluster.apiServer.admissionControl": ("name",),
     "ExtensionServiceConfig.configFiles": ("mountPath",),
     "ImageVerificationConfig.rules": ("image",),
+    "VirtualMachineConfig.disks": ("name",),
 }
 """The lists whose items are matched by the first of these fields that the patch's item has."""
 
@@ -65,7 +65,8 @@ def parse_patch(text: str) -> list[ConfigMapping]:
     """Parse and validate the YAML documents of a Talos machine configuration patch.
 
     Raises:
-        PatchRefused: it is empty or no strategic merge patch, or changes the machine's role or whether kube-proxy runs.
+        PatchRefused: it is empty or no strategic merge patch, changes the machine's role or whether kube-proxy runs, or
+            has a list in a document of an unknown kind.
     """
     documents = []
     for tree in parse_trees(text.encode()):
@@ -74,14 +75,20 @@ def parse_patch(text: str) -> list[ConfigMapping]:
         if not isinstance(tree, dict) or not _has_identity(tree):
             raise PatchRefused("each document needs apiVersion and kind, or only machine, cluster, debug and version")
         _require_allowed(tree)
+        if not is_known_path(kind := str(tree.get("kind", ""))):
+            _refuse_lists(kind, drop_deletions(tree))
         documents.append(tree)
     if not documents:
         raise PatchRefused("it is empty")
     return documents
 
 
-def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:
+def merge_patches(
+    documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping], release: Triple
+) -> list[ConfigMapping]:
     """Return a machine configuration's documents with the patches applied repeatedly, until that changes nothing.
+
+    `release` is the machine's version of Talos.
 
     Raises:
         PatchRefused: a value or a selector does not fit the configuration, or the result keeps changing.
@@ -90,7 +97,7 @@ def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
     for _ in range(_MAX_PASSES):  # deleting and adding an item moves it, which takes a second pass to settle
         patched = deepcopy(result)
         for index, patch in enumerate(deepcopy(patches)):
-            _merge_document(patched, patch, remaining=patches[index:])
+            _merge_document(patched, patch, remaining=patches[index:], release=release)
         if is_same_config(patched, result):
             return result
         result = patched
@@ -142,6 +149,17 @@ def _require_allowed(document: ConfigMapping) -> None:
             raise PatchRefused(f"{path} is inside an item of a list; delete the whole item and add it again")
 
 
+def _refuse_lists(path: str, value: ConfigTree) -> None:
+    if isinstance(value, list):
+        raise PatchRefused(
+            f"{path} is a list in a kind of document that gitops-ctl does not know, and Talos may replace it or append "
+            "to it; correct the kind, or apply this document with talosctl"
+        )
+    if isinstance(value, dict):
+        for key, child in value.items():
+            _refuse_lists(join_path(path, key), child)
+
+
 def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
     """Yield the dotted path of `value` and of everything below it in a patch, each with whether it is deleted.
 
@@ -162,7 +180,7 @@ def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
 
 
 def _merge_document(
-    documents: list[ConfigMapping], patch: ConfigMapping, *, remaining: Sequence[ConfigMapping]
+    documents: list[ConfigMapping], patch: ConfigMapping, *, remaining: Sequence[ConfigMapping], release: Triple
 ) -> None:
     """Apply one document of a patch to `documents` in place, its deletions first.
 
@@ -176,7 +194,7 @@ def _merge_document(
     path = str(patch.get("kind", ""))
     base = documents[index] if index is not None else {}
     _delete(path, base, patch, remaining=[other for other in remaining if get_identity(other) == get_identity(patch)])
-    _merge_mapping(path, base, patch)
+    _merge_mapping(path, base, patch, release)
     if index is None and (base.keys() - IDENTITY or not _has_deletion(patch)):
         documents.append(base)
 
@@ -236,7 +254,7 @@ def has_fields(path: str, item: ConfigTree, fields: ConfigMapping) -> bool:
     )
 
 
-def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None:
+def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping, release: Triple) -> None:
     has_text = TEXT_MAPS.fullmatch(path) is not None
     for key, written in patch.items():
         value = QuotedText() if has_text and is_null(written) else written
@@ -249,33 +267,33 @@ def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None
                     f"{join_path(path, key)} has a value, which Talos does not replace with an empty one or 0; delete it "
                     "with $patch: delete, and set it in a later patch if it must exist"
                 )
-            base[key] = _merge(join_path(path, key), base[key], value)
-        elif (added := _merge(join_path(path, key), type(value)(), value)) or not _has_deletion(value):
+            base[key] = _merge(join_path(path, key), base[key], value, release)
+        elif (added := _merge(join_path(path, key), type(value)(), value, release)) or not _has_deletion(value):
             base[key] = added
 
 
-def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
+def _merge(path: str, base: ConfigTree, patch: ConfigTree, release: Triple) -> ConfigTree:
     if isinstance(base, str) and isinstance(patch, str):
         return patch
-    if REPLACED.fullmatch(path):
+    if is_replaced(path, release):
         kept = drop_deletions(patch)
         return kept if kept or not _has_deletion(patch) else base
     if isinstance(base, dict) and isinstance(patch, dict):
-        _merge_mapping(path, base, patch)
+        _merge_mapping(path, base, patch, release)
         return base
     if isinstance(base, list) and isinstance(patch, list):
-        return _merge_list(path, base, patch)
+        return _merge_list(path, base, patch, release)
     raise PatchRefused(f"{path} is {_describe_shape(base)} in the configuration, not {_describe_shape(patch)}")
 
 
-def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> list[ConfigTree]:
+def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree], release: Triple) -> list[ConfigTree]:
     # The patch itself may repeat an item, as in the arguments of a command.
     known = {format_decoded(f"{path}[]", item) for item in base}
     for item in patch:
         if is_deletion(item):
             continue
         if (index := _find_item(path, base, item)) is not None:
-            base[index] = _merge(f"{path}[]", base[index], item)
+            base[index] = _merge(f"{path}[]", base[index], item, release)
         elif format_decoded(f"{path}[]", item) not in known:
             base.append(item)
     return base

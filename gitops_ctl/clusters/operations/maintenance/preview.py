@@ -18,7 +18,7 @@ from gitops_ctl.clusters.operations.maintenance.added import (
 from gitops_ctl.clusters.operations.maintenance.config_patches import add_config_patches, get_target_cluster
 from gitops_ctl.clusters.operations.maintenance.config_tree import ConfigMapping, is_deletion
 from gitops_ctl.clusters.operations.maintenance.overwritten import list_released
-from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, list_patch_settings
+from gitops_ctl.clusters.operations.maintenance.settings import HIDDEN, Setting, add_older_forms, list_patch_settings
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch, ConfigRollout, parse_requests
 from gitops_ctl.clusters.operations.maintenance.start import find_record
 from gitops_ctl.clusters.operations.model import Machine
@@ -227,27 +227,28 @@ def list_dropped(
     """
     is_changed = outcome is Outcome.REMOVED
     before = list_patch_settings(old)
-    after = list_patch_settings(new)
+    after = add_older_forms(list_patch_settings(new))
     kept = {id for setting in after for id in setting.ids}
     # A key, file, mount or route that gets another value is changed. Any other edited item is new beside the old.
-    unchanged = {setting.id for setting in before}
+    unchanged = {setting.id for setting in add_older_forms(before)}
     replaced = {setting.steps for setting in after if not setting.is_container and setting.id not in unchanged}
 
     recorded = {*added, *(value.id for value in overwritten)}
     deletions = {value.place for value in overwritten if value.is_deleted}
     for setting in before:
-        if setting.is_container or setting.id in kept or setting.is_among(recorded) or setting.place in deletions:
+        is_recorded = any(form.is_among(recorded) for form in add_older_forms([setting]))
+        if setting.is_container or setting.id in kept or is_recorded or setting.place in deletions:
             continue
         if not any(setting.steps[:length] in replaced for length in range(len(setting.steps) + 1)):
             yield from _explain_unrecorded(setting, after, is_complete=is_complete or not is_changed)
 
-    earlier = {id for setting in before for id in setting.ids}
+    earlier = {id for setting in add_older_forms(before) for id in setting.ids}
     names = {setting.label for setting in after if _may_replace(setting, is_new=setting.id not in earlier)}
     for id, name in sorted(added.items(), key=lambda item: item[1]):
         if name and id not in kept and name not in names and (is_changed or id in earlier):
             yield SettingNotice(name, outcome)
 
-    places = {setting.place for setting in before}
+    places = {setting.place for setting in add_older_forms(before)}
     for value in list_released(overwritten, after):
         if is_changed or value.place in places:
             restored = Outcome.RESTORED if is_changed else outcome

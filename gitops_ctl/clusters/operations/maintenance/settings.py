@@ -4,6 +4,9 @@ A setting is the smallest part that a merge handles as a whole: a value, an item
 document, mapping or list. A machine's configuration without the settings that we added is what the patches are applied
 to, so a setting that they no longer have disappears. Only hashes and names of them are recorded. See
 docs/adr/0097-added-talos-settings.md, and `overwritten` for the values that a patch replaces.
+
+A list that later releases of Talos replace is one setting there, and a setting for each item before. A record keeps the
+form in which it was written, also when Talos is upgraded. So whatever reads a record accepts both forms.
 """
 
 import hashlib
@@ -28,7 +31,6 @@ from gitops_ctl.clusters.operations.maintenance.decoding import format_decoded, 
 from gitops_ctl.clusters.operations.maintenance.patches import (
     IDENTITY,
     NAMING_FIELDS,
-    REPLACED,
     TEXT_MAPS,
     drop_deletions,
     find_item_key,
@@ -36,7 +38,14 @@ from gitops_ctl.clusters.operations.maintenance.patches import (
     has_fields,
     parse_patch,
 )
+from gitops_ctl.clusters.operations.maintenance.replaced_paths import (
+    NEWEST_RULES,
+    OLDEST_RULES,
+    depends_on_release,
+    is_replaced,
+)
 from gitops_ctl.clusters.operations.maintenance.spec import ConfigPatch
+from gitops_ctl.clusters.operations.plan.versions import Triple
 from gitops_ctl.core.conditions import truncate
 
 MAX_NAME_LENGTH: Final = 200
@@ -78,6 +87,7 @@ class Setting:
         keys: the keys from the top of the document, up to the first list.
         selector: the fields that select the item of that list in which it lies; None if there are none.
         own_keys: the keys of `value` that belong to the place, such as the name of an interface.
+        release: the version of Talos whose rules of a merge apply.
     """
 
     value: ConfigTree
@@ -89,12 +99,13 @@ class Setting:
     keys: tuple[str, ...] = ()
     selector: ConfigMapping | None = None
     own_keys: tuple[str, ...] = ()
+    release: Triple = NEWEST_RULES
 
     @property
     def is_container(self) -> bool:
         """True if a merge goes into the value, so that its parts are settings of their own."""
         is_appended = self.path.endswith("[]") and not self.own_keys
-        is_whole = isinstance(self.value, str) or is_appended or REPLACED.fullmatch(self.path) is not None
+        is_whole = isinstance(self.value, str) or is_appended or is_replaced(self.path, self.release)
         return not is_whole and not is_deletion(self.value)
 
     @property
@@ -122,9 +133,11 @@ class Setting:
         return DELETED_PREFIX + _hash([self.label])
 
     @property
-    def ids(self) -> tuple[str, str]:
-        """The ID, and the hash of the text that releases up to 0.5.0 recorded."""
-        return self.id, _hash(self.spelled_steps if self.is_container else [*self.spelled_steps, self._written])
+    def ids(self) -> tuple[str, ...]:
+        """The ID, and those that earlier releases recorded."""
+        ids = (self.id, _hash(self.spelled_steps if self.is_container else [*self.spelled_steps, self._written]))
+        # Up to 0.5.0, the hash was of the text. Up to 0.7.0, so was that of a duration which came with Talos 1.14.
+        return (*ids, _hash([*self.steps, _encode(self.value)])) if isinstance(self.value, str) else ids
 
     @property
     def _written(self) -> ConfigTree:
@@ -156,35 +169,45 @@ class Setting:
         return {**self.header, **tree}
 
 
-def list_settings(documents: Iterable[ConfigMapping]) -> list[Setting]:
+def list_settings(documents: Iterable[ConfigMapping], release: Triple = NEWEST_RULES) -> list[Setting]:
     """Return all settings of a configuration or a patch, each container before its parts. A deletion is one too."""
-    return [setting for document in documents for setting in _walk(_build_root(document))]
+    return [setting for document in documents for setting in _walk(_build_root(document, release))]
 
 
-def list_patch_settings(patches: Iterable[ConfigPatch]) -> list[Setting]:
+def add_older_forms(settings: Iterable[Setting]) -> list[Setting]:
+    """Return the settings, and the parts into which an older Talos splits those that it does not replace."""
+    forms = []
+    for setting in settings:
+        forms.append(setting)
+        if depends_on_release(setting.path):
+            forms += _walk(replace(setting, release=OLDEST_RULES))
+    return forms
+
+
+def list_patch_settings(patches: Iterable[ConfigPatch], release: Triple = NEWEST_RULES) -> list[Setting]:
     """Return the settings of all patches that can be read."""
     settings = []
     for patch in patches:
         with suppress(PatchRefused):  # `check` reports it, and no machine gets it
-            settings += list_settings(parse_patch(patch.patch))
+            settings += list_settings(parse_patch(patch.patch), release)
     return settings
 
 
-def list_added(base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping]) -> list[Setting]:
+def list_added(base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], release: Triple) -> list[Setting]:
     """Return the settings of `merged` that `base` lacks, and that have taken the place of none of its settings."""
-    before = {setting.id: setting for setting in list_settings(base)}
-    after = {setting.id: setting for setting in list_settings(merged)}
+    before = {setting.id: setting for setting in list_settings(base, release)}
+    after = {setting.id: setting for setting in list_settings(merged, release)}
     overwritten = {setting.steps for id, setting in before.items() if id not in after}
     return [setting for id, setting in after.items() if id not in before and setting.steps not in overwritten]
 
 
 def list_deleted(
-    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]
+    base: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], patches: Sequence[ConfigMapping], release: Triple
 ) -> Iterator[tuple[Setting, Setting]]:
     """Yield each deletion of the patches with each value of `base` that it took, and whose place `merged` lacks."""
-    deletions = [setting for setting in list_settings(patches) if is_deletion(setting.value)]
-    kept = {setting.steps for setting in list_settings(merged)}
-    for deletion, target in product(deletions, list_settings(base)):
+    deletions = [setting for setting in list_settings(patches, release) if is_deletion(setting.value)]
+    kept = {setting.steps for setting in list_settings(merged, release)}
+    for deletion, target in product(deletions, list_settings(base, release)):
         if deletion.steps == target.steps or deletion.selects_for_deletion(target):
             yield from ((deletion, part) for part in _walk(target) if not part.is_container and part.steps not in kept)
 
@@ -205,15 +228,21 @@ def replace_items(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
         is_outdated = successors.get(setting.steps) and setting.id not in wanted
         return successors[setting.steps].pop(0) if is_outdated else setting.value
 
-    return _map_values(documents, choose)
+    return _map_values(documents, choose, NEWEST_RULES)
 
 
 def replace_values(documents: Sequence[ConfigMapping], values: Mapping[str, ConfigTree]) -> list[ConfigMapping]:
     """Return a configuration in which each setting whose ID is in `values` has that value instead."""
-    return _map_values(documents, lambda setting: values.get(setting.id, setting.value))
+
+    def choose(setting: Setting) -> ConfigTree:
+        return next((values[id] for id in setting.ids if id in values), setting.value)
+
+    return _map_values(_map_values(documents, choose, OLDEST_RULES), choose, NEWEST_RULES)
 
 
-def _map_values(documents: Sequence[ConfigMapping], choose: Callable[[Setting], ConfigTree]) -> list[ConfigMapping]:
+def _map_values(
+    documents: Sequence[ConfigMapping], choose: Callable[[Setting], ConfigTree], release: Triple
+) -> list[ConfigMapping]:
     """Return a configuration in which each setting that is no container has the value that `choose` gives it."""
 
     def rebuild(setting: Setting) -> ConfigTree:
@@ -225,27 +254,30 @@ def _map_values(documents: Sequence[ConfigMapping], choose: Callable[[Setting], 
             return setting.value | {key: value for key, part, value in parts if value is not part.value}
         return [rebuild(item) for _, item in _list_parts(setting)]
 
-    rebuilt = (rebuild(_build_root(document)) for document in documents)
+    rebuilt = (rebuild(_build_root(document, release)) for document in documents)
     return [document for document in rebuilt if isinstance(document, dict)]
 
 
 def remove_settings(documents: Sequence[ConfigMapping], ids: Collection[str]) -> list[ConfigMapping]:
     """Return a configuration without these settings. A container stays while it holds any other setting."""
+    remaining = list(documents)
     if not ids:
-        return list(documents)
-    kept = (_remove(_build_root(document), ids) for document in documents)
-    return [document for document in kept if isinstance(document, dict)]
+        return remaining
+    for release in (OLDEST_RULES, NEWEST_RULES):
+        kept = [_remove(_build_root(document, release), ids) for document in remaining]
+        remaining = [document for document in kept if isinstance(document, dict)]
+    return remaining
 
 
 def restore_order(
-    active: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], ids: Collection[str]
+    active: Sequence[ConfigMapping], merged: Sequence[ConfigMapping], ids: Collection[str], release: Triple
 ) -> list[ConfigMapping]:
     """Return `merged`, in which the documents and each unchanged list have the order of `active` again.
 
     The settings with these `ids` were removed and added again, which put them behind those that others had added.
     """
-    known = {setting.steps: setting for setting in list_settings(active)}
-    restored = (_restore_lists(_build_root(document), known, ids) for document in merged)
+    known = {setting.steps: setting for setting in list_settings(active, release)}
+    restored = (_restore_lists(_build_root(document, release), known, ids) for document in merged)
     documents = [document for document in restored if isinstance(document, dict)]
     positions = {get_identity(document): index for index, document in enumerate(active)}
     return sorted(documents, key=lambda document: positions.get(get_identity(document), len(positions)))
@@ -288,12 +320,12 @@ def _remove(setting: Setting, ids: Collection[str]) -> ConfigTree | None:
     return [part for part in parts.values() if part is not None]
 
 
-def _build_root(document: ConfigMapping) -> Setting:
+def _build_root(document: ConfigMapping, release: Triple) -> Setting:
     header: ConfigMapping = {key: document[key] for key in IDENTITY if key in document}
     kind = str(document.get("kind", ""))
     name = f"{kind}[{document['name']}]" if "name" in document else kind
     identity = get_identity(document)
-    return Setting(document, name, kind, identity, identity, header, own_keys=tuple(header))
+    return Setting(document, name, kind, identity, identity, header, own_keys=tuple(header), release=release)
 
 
 def _walk(setting: Setting) -> Iterator[Setting]:

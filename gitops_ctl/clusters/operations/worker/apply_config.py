@@ -97,7 +97,7 @@ async def apply_mode(  # noqa: PLR0913 - one callback for each write around the 
     try:
         link = watch.connect()
         async with link as machine:
-            active, desired = await _prepare_config(
+            active, desired, talos = await _prepare_config(
                 request, watch, machine=machine, desired_mode=desired_mode, snapshots=snapshots
             )
             if config_hash(desired) == request.hash_before:
@@ -112,7 +112,7 @@ async def apply_mode(  # noqa: PLR0913 - one callback for each write around the 
     except GitopsError as error:
         return refused_outcome(error)
 
-    patched = desired_mode.edit.patch(active, watch.spec) if desired_mode.edit is not None else None
+    patched = desired_mode.edit.patch(active, watch.spec, talos=talos) if desired_mode.edit is not None else None
     if patched is not None and (patched.added or patched.overwritten):
         await record_added(watch.spec.name, patched)
     claimed = await claim()
@@ -166,8 +166,8 @@ async def _prepare_config(
     machine: MachineConnection,
     desired_mode: DesiredMode,
     snapshots: Iterable[MachineSnapshot],
-) -> tuple[bytes, bytes]:
-    """Return the active configuration, and the one to apply.
+) -> tuple[bytes, bytes, str]:
+    """Return the active configuration, the one to apply, and the machine's version of Talos.
 
     Raises:
         GitopsError: the machine is not in the state that the reconciler approved.
@@ -183,9 +183,11 @@ async def _prepare_config(
     spec = watch.spec
     others = [snapshot for snapshot in snapshots if snapshot.spec.name != spec.name]
     own = MachineSnapshot(spec, 0.0, identity=identity, configuration=configuration)
-    desired = build_desired_config(configuration, spec, desired_mode=desired_mode, snapshots=[*others, own])
+    desired = build_desired_config(
+        configuration, spec, talos=identity.version, desired_mode=desired_mode, snapshots=[*others, own]
+    )
     require_hash("the desired configuration is", config_hash(desired), request.hash_desired)
-    return configuration.active, desired
+    return configuration.active, desired, identity.version
 
 
 def require_hash(description: str, actual: str, approved: str) -> None:

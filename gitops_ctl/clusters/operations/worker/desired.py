@@ -102,17 +102,22 @@ def resolve_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnaps
 
 
 def build_desired_config(
-    configuration: MachineConfigs, spec: MachineSpec, *, desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]
+    configuration: MachineConfigs,
+    spec: MachineSpec,
+    *,
+    talos: str,
+    desired_mode: DesiredMode,
+    snapshots: Iterable[MachineSnapshot],
 ) -> bytes:
     """Return a machine's desired configuration: with the maintenance edit, or else with the kube-proxy mode set.
 
-    It contains the machine's secrets.
+    It contains the machine's secrets. `talos` is the machine's version.
 
     Raises:
         ConfigRefused, PatchRefused, ProxyImageUnknown: it cannot be built.
     """
     if desired_mode.edit is not None:
-        return desired_mode.edit.build(configuration.active, spec)
+        return desired_mode.edit.build(configuration.active, spec, talos=talos)
     contract = resolve_contract(desired_mode, snapshots)
     return set_kube_proxy_mode(
         configuration.base, mode=desired_mode.mode, contract=contract, role=spec.role, image=desired_mode.image
@@ -170,7 +175,9 @@ def build_operation_machine(
     pending: tuple[PendingConfigPath, ...] = ()
     if configuration is not None and identity is not None:
         try:
-            desired = build_desired_config(configuration, snapshot.spec, desired_mode=desired_mode, snapshots=snapshots)
+            desired = build_desired_config(
+                configuration, snapshot.spec, talos=identity.version, desired_mode=desired_mode, snapshots=snapshots
+            )
             hash_desired = config_hash(desired)
             if desired_mode.edit is not None:
                 pending = _list_edited_paths(configuration.active, desired)

@@ -17,8 +17,10 @@ from gitops_ctl.clusters.operations.maintenance.patches import (
     merge_patches,
     parse_patch,
 )
+from gitops_ctl.clusters.operations.maintenance.replaced_paths import NEWEST_RULES
 from gitops_ctl.clusters.operations.maintenance.settings import (
     DELETED_PREFIX,
+    add_older_forms,
     list_added,
     list_settings,
     remove_settings,
@@ -32,6 +34,7 @@ from gitops_ctl.clusters.operations.maintenance.spec import (
     MaintenanceRequest,
 )
 from gitops_ctl.clusters.operations.model import ClusterOperation, Mode
+from gitops_ctl.clusters.operations.plan.versions import Triple, parse_version
 from gitops_ctl.clusters.operations.worker.observe.machine import MachineSpec
 from gitops_ctl.clusters.operations.worker.upgrade import build_image_patches, select_components
 from gitops_ctl.clusters.talos.components import KubernetesComponent, list_component_versions
@@ -74,8 +77,10 @@ class MaintenanceEdit:
         """The version of Kubernetes that an upgrade goes to; empty for other operations."""
         return self.request.version if isinstance(self.request, KubernetesUpgrade) else ""
 
-    def build(self, active: bytes, spec: MachineSpec) -> bytes:
+    def build(self, active: bytes, spec: MachineSpec, *, talos: str) -> bytes:
         """Return the desired configuration, which is `active` itself if the machine needs no change.
+
+        `talos` is the version that the machine reports.
 
         Raises:
             PatchRefused, ConfigRefused: the change is not possible or not allowed.
@@ -83,15 +88,16 @@ class MaintenanceEdit:
         if not isinstance(self.request, ConfigRollout):
             components = select_components(self.step, is_control_plane=spec.is_control_plane)
             return _upgrade_config(active, components, self.version)
-        return self.patch(active, spec).desired
+        return self.patch(active, spec, talos=talos).desired
 
-    def patch(self, active: bytes, spec: MachineSpec) -> PatchedConfig:
+    def patch(self, active: bytes, spec: MachineSpec, *, talos: str) -> PatchedConfig:
         """Return what a rollout makes of a configuration. Other operations patch nothing. It raises as `build`."""
         if not isinstance(self.request, ConfigRollout) or (self.machines and spec.name not in self.machines):
             return PatchedConfig(active)
         patches = tuple(patch for patch in self.request.patches if patch.selects(spec.name, spec.role))
         added = frozenset(self.added.get(spec.name, ()))
-        return _patch_config(active, patches, self.mode, added, frozenset(self.overwritten.get(spec.name, ())))
+        known = frozenset(self.overwritten.get(spec.name, ()))
+        return _patch_config(active, patches, self.mode, added, known, parse_version(talos))
 
 
 def find_edit(operation: ClusterOperation) -> MaintenanceEdit | None:
@@ -109,18 +115,21 @@ def _patch_config(
     mode: Mode,
     earlier: frozenset[str],
     known: frozenset[OverwrittenValue],
+    release: Triple | None,
 ) -> PatchedConfig:
     """Return the configuration with the `patches` in place of the `earlier` settings and the `known` overwrites."""
     if not patches and not earlier and not known:
         return PatchedConfig(active)
+    if release is None:
+        raise PatchRefused("its version of Talos cannot be read, and the rules of a merge depend on it")
     try:
         documents = [document for patch in patches for document in parse_patch(patch.patch)]
-        desired = merge_config(active, documents, without=earlier, restoring=known)
+        desired = merge_config(active, documents, without=earlier, restoring=known, release=release)
         _require_allowed(active, desired, mode)
         base = _undo_patches(_parse_config(active), earlier, known)
         merged = _parse_config(desired)
-        overwritten = (*list_overwritten(base, merged, known), *list_lost(base, merged, documents))
-        return PatchedConfig(desired, _name_added(base, merged), overwritten)
+        overwritten = (*list_overwritten(base, merged, known, release), *list_lost(base, merged, documents, release))
+        return PatchedConfig(desired, _name_added(base, merged, release), overwritten)
     except PatchRefused as error:
         names = format_list([patch.name for patch in patches]) or "none, after earlier ones"
         raise PatchRefused(f"its patches ({names}) are refused: {error.message}") from None
@@ -132,8 +141,8 @@ def _undo_patches(
     return remove_settings(restore_values(documents, overwritten), added)
 
 
-def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping]) -> AddedSettings:
-    added = list_added(base, desired)
+def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping], release: Triple) -> AddedSettings:
+    added = list_added(base, desired, release)
     if len(added) > MAX_ADDED_SETTINGS:
         raise PatchRefused(f"they add more than {MAX_ADDED_SETTINGS} settings")
     return {setting.id: "" if setting.is_container else setting.label for setting in added}
@@ -142,7 +151,7 @@ def _name_added(base: Sequence[ConfigMapping], desired: Sequence[ConfigMapping])
 @lru_cache(maxsize=512)
 def list_outdated_ids(config: bytes, recorded: frozenset[str]) -> frozenset[str]:
     """Return the `recorded` IDs of settings that a configuration lacks, and of deleted ones that a person has put back."""
-    settings = list_settings(_parse_config(config))
+    settings = add_older_forms(list_settings(_parse_config(config)))
     present = {id for setting in settings for id in setting.ids}
     own = {setting.deleted_id for setting in settings if not setting.is_among(recorded)}
     return frozenset(id for id in recorded if (id in own if id.startswith(DELETED_PREFIX) else id not in present))
@@ -169,11 +178,12 @@ def merge_config(
     *,
     without: Collection[str] = (),
     restoring: Collection[OverwrittenValue] = (),
+    release: Triple = NEWEST_RULES,
 ) -> bytes:
     """Return the patched configuration. Documents that do not change keep their bytes; the others lose comments.
 
     The settings with the IDs in `without` are removed, and the values in `restoring` put back, before the patches are
-    applied.
+    applied by the rules of that `release` of Talos.
 
     Raises:
         PatchRefused, ConfigRefused: the patches do not fit, or the configuration cannot be read.
@@ -185,9 +195,9 @@ def merge_config(
     if len(before) != len(texts):
         raise ConfigRefused("the machine configuration has a document twice, or one that is not a mapping")
     trees = [tree for tree, _ in before.values()]
-    merged = merge_patches(replace_items(_undo_patches(trees, without, restoring), patches), patches)
+    merged = merge_patches(replace_items(_undo_patches(trees, without, restoring), patches), patches, release)
     if without:
-        merged = restore_order(trees, merged, without)
+        merged = restore_order(trees, merged, without, release)
     if is_same_config(merged, trees):
         return active
     require_no_new_duplicate(trees, merged)

@@ -52,9 +52,9 @@ async def _prepare_machine(watch: MachineWatch, edit: MaintenanceEdit) -> Gitops
     is_pulling = False
     try:
         async with watch.lock, watch.connect() as machine:
-            await machine.require_identity()
+            identity = await machine.require_identity()
             active = await machine.machine_config("v1alpha1")
-            if (desired := edit.build(active, watch.spec)) != active:
+            if (desired := edit.build(active, watch.spec, talos=identity.version)) != active:
                 await machine.apply_configuration(desired, dry_run=True, staged=True)
             is_pulling = True
             if edit.version:

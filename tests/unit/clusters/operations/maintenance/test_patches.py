@@ -126,7 +126,9 @@ def test_the_worker_refuses_a_result_that_undoes_a_migration_or_an_upgrade(patch
     rollout = ConfigRollout.from_json({"patches": [{"name": "bad", "patch": patch}]})
     with pytest.raises(PatchRefused) as refused:
         MaintenanceEdit(rollout, Mode.REPLACED).build(
-            machine_config(form="legacy", enabled=False), MachineSpec("cp-1", "", "cp-1", "controlplane")
+            machine_config(form="legacy", enabled=False),
+            MachineSpec("cp-1", "", "cp-1", "controlplane"),
+            talos="v1.15.0",
         )
     assert SECRET not in refused.value.message
     assert KEY not in refused.value.message

@@ -18,7 +18,7 @@ from tests.support.clusters.talos.configs import machine_config
 
 def upgraded(config, step="kubernetes/1-preflight", role="controlplane"):
     edit = MaintenanceEdit(KubernetesUpgrade.from_json({"version": "1.37.1"}), Mode.REPLACED, step)
-    return edit.build(config, MachineSpec("a", "", "a", role))
+    return edit.build(config, MachineSpec("a", "", "a", role), talos="v1.15.0")
 
 
 @pytest.mark.parametrize(
