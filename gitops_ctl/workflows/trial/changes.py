@@ -244,7 +244,7 @@ def _split_unread_removals(
         return lines, []
     steps = walk_commands(switch.configuration, lines, SecretNames(()), profile=switch.profile).steps
     removals = list(list_unread_removals(steps, list(unread)))
-    refused = {step.line for step, _ in removals if step.problem}
+    refused = {step.line for step, _ in removals if step.problem or step.is_default}
     return [line for line in lines if line not in refused], [unread[path] for _, path in removals]
 
 

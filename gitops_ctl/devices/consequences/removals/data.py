@@ -58,7 +58,9 @@ class SwitchData:
 
     def __init__(self, configuration: JsonObject) -> None:
         self._configuration = configuration
-        self.sections = {key: value for key, value in configuration.items() if key not in ("interfaces", "templates")}
+        self.sections: JsonObject = {
+            key: value for key, value in configuration.items() if key not in ("interfaces", "templates")
+        }
 
     @cached_property
     def interfaces(self) -> Mapping[str, InterfaceData]:
@@ -115,8 +117,8 @@ class SwitchData:
         while pending:
             name = pending.pop()
             used.add(name)
-            for key, item in definitions.pop(name, ()):
-                pending += _list_names(key, item, None)
+            for key, definition in definitions.pop(name, ()):
+                pending += _list_names(key, definition, None)
         return used
 
 

@@ -25,6 +25,8 @@ _IDENTITY_KEYS: Final = (
     *("interface_type", "interface_id", "option_code", "local_ip", "local_port", "autonomous_system", "process_id"),
 )
 _SEQUENCE_KEYS: Final = ("sequence", "seq")
+_VLAN_LISTS: Final = "spanning_tree.mst_* arp.inspection_vlan vlan.filters"
+"""A further VLAN in one of these changes the region, or is filtered."""
 _IMPLICIT_LISTS: Final = ("areas", "af_interfaces", "neighbors", "peer_groups")
 """A new item of these may give settings to something that was there: an area, an interface or a BGP neighbor."""
 
@@ -127,7 +129,12 @@ class _Comparison:
 
             own = replace(place, items=(*place.items, item))
             if not place.is_item_gone:
-                own = replace(own, label=f"{place.label}[{_name_item(item)}]")
+                start = (
+                    place.label
+                    if place.items or not place.key.startswith("routing.")
+                    else place.label.rpartition(".")[2]
+                )
+                own = replace(own, label=f"{start}[{_name_item(item)}]")
             if position is None:
                 is_outermost = not place.is_item_gone
                 own = replace(
@@ -169,7 +176,7 @@ def _compare_values(place: DataEdit, old: JsonValue, new: JsonValue) -> Iterator
             yield replace(place, action=action, keeps_sibling=keeps_sibling)
     elif second and not first:
         yield replace(place, action=Action.RESTRICTS if has_key(ALL_REPLACEMENTS, place.key) else Action.ADDS)
-    elif second != first and place.key.startswith("spanning_tree.mst_"):  # each VLAN counts in the region's digest
+    elif second != first and has_key(_VLAN_LISTS, place.key):
         yield replace(place, action=Action.REPLACES)
 
 

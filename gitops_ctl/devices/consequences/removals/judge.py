@@ -12,7 +12,7 @@ from gitops_ctl.devices.consequences.removals.edits import Action, DataEdit, lis
 from gitops_ctl.devices.consequences.removals.proofs import EditProofs
 from gitops_ctl.devices.consequences.removals.subjects import SUBJECTS, Subject, find_subject
 
-_SETTLE: Final = "keep it until nothing uses it, or check it on the switch and consent"
+_SETTLE: Final = "change it while nothing uses it, or check it on the switch and consent"
 UNPROVEN: Final = "nothing shows that this is safe"
 _NAMED_SUBJECTS: Final = 6
 
@@ -45,6 +45,8 @@ class RemovalJudge:
         blamed = [
             cause for item in found if item.needs_consent for cause in item.causes if cause.device == self._device
         ]
+        if not any(item.level is Level.OUTAGE for item in found):  # a list that may deny is a symptom, and no edit
+            blamed = [cause for cause in blamed if cause.fault != Fault.LIST_DENIES]
         removals: dict[Subject, list[DataEdit]] = defaultdict(list)
         additions: dict[Subject, list[DataEdit]] = defaultdict(list)
         for edit in self._edits:

@@ -79,7 +79,7 @@ MODELLED: Final = {
     ),
     "DHCP snooping and ARP inspection": (
         "dhcp.snooping dhcp.snooping_vlans dhcp.snooping_information_option* dhcp.relay_information_trust_all "
-        "dhcp.excluded_addresses arp.inspection_vlan interface.ipv4.*_trust"
+        "dhcp.excluded_addresses interface.ipv4.*_trust"
     ),
     "Logins, which also have the rules for lockouts": (
         "line.vtys system.ssh system.enable_* system.netconf_* system.privilege_* system.ip_*_source_interface_* "
@@ -95,7 +95,7 @@ GUARDS: Final = (
     "interface.ipv6.traffic_filter_* interface.ipv4.verify_source interface.ipv4.verify_unicast_source_reachable_via "
     "interface.switchport.protected interface.spanning_tree.bpdufilter spanning_tree.portfast_bpdufilter_default "
     "routing.*.passive_interface* vlan.filters vtp.pruning dot1x.system_auth_control "
-    "system.control_plane_service_policy_input"
+    "arp.inspection_vlan system.control_plane_service_policy_input"
 )
 """They only stop traffic. So a new one is a replacement, and its removal is harmless."""
 

@@ -1,18 +1,24 @@
 """Shows for some edits that nothing uses what they take away, or that a second server, path or session remains."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
 from functools import cached_property
-from ipaddress import IPv4Network
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.change import NetworkChange
 from gitops_ctl.devices.consequences.gateways import has_other_interface
 from gitops_ctl.devices.consequences.network import Network
 from gitops_ctl.devices.consequences.removals.data import SwitchData, open_data
 from gitops_ctl.devices.consequences.removals.edits import Action, DataEdit
 from gitops_ctl.devices.consequences.removals.keys import COMPUTED_IN_BGP, has_key
+from gitops_ctl.devices.consequences.removals.values import (
+    admits_the_rest,
+    matches_only_prefixes,
+    read_entry,
+    read_prefix,
+    select_values,
+    sets_only_preferences,
+)
 from gitops_ctl.devices.consequences.routing.bgp_proof import keeps_bgp_routes
 from gitops_ctl.devices.consequences.routing.segments import TRANSIT_LENGTH
 from gitops_ctl.devices.consequences.routing.summary import (
@@ -26,22 +32,6 @@ from gitops_ctl.devices.consequences.routing.summary import (
 from gitops_ctl.devices.consequences.switch import Interface, Port
 from gitops_ctl.devices.consequences.vlans import has_vlan
 
-_HOST_LENGTH: Final = 32
-_ALL_BITS: Final = 2**_HOST_LENGTH - 1
-_ENTRY_KEYS: Final = (
-    "source",
-    "sequence",
-    "seq",
-    "any",
-    "host",
-    "prefix",
-    "prefix_mask",
-    "greater_equal",
-    "less_equal",
-    "remark",
-    "log",
-)
-
 
 class _Session(NamedTuple):
     """A BGP neighbor that is not shut down. One that gets a default route depends on this router."""
@@ -50,18 +40,6 @@ class _Session(NamedTuple):
     vrf: str
     remote_as: str
     is_dependent: bool
-
-
-class _Entry(NamedTuple):
-    """The source or the prefix that an entry matches. `lengths` are those of a prefix list, and `rest` has all else."""
-
-    prefix: Prefix
-    lengths: range
-    rest: JsonObject
-
-    def covers(self, other: _Entry) -> bool:
-        is_wider = self.prefix.length <= other.prefix.length and self.prefix.has(other.prefix.first)
-        return is_wider and set(other.lengths) <= set(self.lengths) and self.rest == other.rest
 
 
 class EditProofs:
@@ -88,19 +66,32 @@ class EditProofs:
     def has_known_list(self, edit: DataEdit) -> bool:
         if edit.interface is None or not edit.interface.is_modelled:
             return False
-        names = set(map(str, _select(self._new_data.interfaces[edit.interface.name].settings, edit.key.split(".")[1:])))
+        names = set(self._select_new(edit))
         lists = get_object(self._new_data.sections, "access_lists")
         return names <= {str(item.get("name")) for kind in lists for item in get_objects(lists, kind)}
 
+    def _select_new(self, edit: DataEdit) -> list[str]:
+        """Return the values that the key of an edit has on its interface afterwards."""
+        interface = self._new_data.interfaces.get(edit.interface.name) if edit.interface else None
+        return select_values(interface.settings, edit.key.split(".")[1:]) if interface else []
+
     def stays_open(self, edit: DataEdit) -> bool:
         if port := self.find_port(edit):
-            return not port.is_closed
+            return not port.is_closed or self._select_new(edit) == ["multi-auth"]
         down = self._change.before.get_sample(self._device).down
         return not any(port.is_closed and not port.is_shut for name, port in self._new.list_ports() if name not in down)
 
     def has_bindings(self, edit: DataEdit) -> bool:
         port = self.find_port(edit)
         return port is not None and bool(port.host_vlans) and not port.host_vlans & ~self._new.dhcp.snooped
+
+    def inspects_known_hosts(self, edit: DataEdit) -> bool:
+        """The model judges the switch's own desks, and its links to managed switches."""
+        after = self._change.after
+        vlans = self._new.dhcp.inspected & ~self._old.dhcp.inspected & ~self._new.dhcp.snooped & after.named_vlans
+        cabled = (end.settings for end, far, _ in after.ends.get(self._device, {}).values() if far.switch is None)
+        ports = (*cabled, *(port for _, port in after.list_open_trunks(self._device)))
+        return not any(port.mode == "trunk" and port.allowed & vlans and not port.trusts_arp for port in ports)
 
     def is_edge(self, edit: DataEdit) -> bool:
         port = self.find_port(edit)
@@ -138,6 +129,9 @@ class EditProofs:
         )
         is_shared = _is_transit(old) and any(self._list_peers(self._change.before, old))
         is_removed = new is None or new.is_shut or not new.ipv4
+        # The hosts keep the other gateway, so the model finds nothing. But an address of this router is gone.
+        if is_gateway and new and not is_removed and not new.has_subnet_of(old.ipv4[0].ip):
+            is_gateway = not any(self._list_peers(self._change.after, old))
         return bool(is_wider or is_gateway or is_shared or (is_removed and self.keeps_other_link(old)))
 
     def _is_named(self, loopback: Interface) -> bool:
@@ -192,7 +186,7 @@ class EditProofs:
 
     def keeps_pool(self, edit: DataEdit) -> bool:
         pool = edit.items[0]
-        subnet = _read_prefix(pool, "network_number", "network_mask")
+        subnet = read_prefix(pool, "network_number", "network_mask")
         if subnet is None:  # the reservation of one host
             return edit.is_item_gone and "host_number" in pool
         routes = (item.prefix for item in self._new.forwarding.static_routes if item.prefix != DEFAULT_ROUTE)
@@ -208,17 +202,17 @@ class EditProofs:
         return self._keeps_pool_value(edit.key.split(".")[1:], pool, new, subnet)
 
     def _keeps_pool_value(self, keys: Sequence[str], old: JsonObject, new: JsonObject, subnet: Prefix) -> bool:
-        if keys == ["name"] or _select(old, keys) == _select(new, keys):  # it is only renamed
+        if keys == ["name"] or select_values(old, keys) == select_values(new, keys):  # it is only renamed
             return True
         if keys == ["network_mask"]:
-            wider = _read_prefix(new, "network_number", "network_mask")
+            wider = read_prefix(new, "network_number", "network_mask")
             return wider is not None and wider.length < subnet.length
         routers = [ip for ip in map(str, get_list(new, "default_routers")) if subnet.has(parse_address(ip))]
         if keys == ["default_routers"]:
             return any(map(self._change.after.find_owners, routers[:1]))
         pools = (item for switch in self._change.before.switches.values() for item in switch.forwarding.pools)
         known = {format_address(server) for item in pools for server in item.name_servers}
-        return keys == ["dns_servers"] and not known.isdisjoint(_select(new, keys))
+        return keys == ["dns_servers"] and not known.isdisjoint(select_values(new, keys))
 
     def keeps_relay(self, edit: DataEdit) -> bool:
         interface = self._new.find_interface(edit.interface.name) if edit.interface else None
@@ -244,7 +238,7 @@ class EditProofs:
         return not self._old.routes or not has_other_interface(self._new)
 
     def keeps_route(self, edit: DataEdit) -> bool:
-        prefix = _read_prefix(edit.items[0], "prefix", "mask")
+        prefix = read_prefix(edit.items[0], "prefix", "mask")
         vrf = get_str(edit.items[0], "vrf")
         old = [item for item in self._old.forwarding.static_routes if (item.prefix, item.vrf) == (prefix, vrf)]
         if prefix is None or not any(map(self._is_live, old)):  # it leads nowhere, or its link goes too and is judged
@@ -318,10 +312,13 @@ class EditProofs:
         families = get_object(self._old_data.sections, "routing", "bgp", "address_family").keys()
         is_family_own = ".ipv4_unicast." in edit.key or families <= {"ipv4_unicast"}
         is_ipv4 = is_family_own and not any(":" in str(item.get("ip")) for item in edit.items)
+        is_binding = has_key("routing.bgp*.route_maps", edit.key) and not edit.is_item_gone
+        if is_binding and not matches_only_prefixes(self._new_data.sections, str(edit.items[-1].get("name"))):
+            return False
         return is_ipv4 and has_key(COMPUTED_IN_BGP, edit.key) and keeps_bgp_routes(self._change)
 
     def keeps_session(self, edit: DataEdit) -> bool:
-        if self._keeps_bgp_routes(edit):
+        if self._is_open_policy(edit) or self._keeps_bgp_routes(edit):
             return True
         if ".neighbors" not in edit.key:
             return not _list_sessions(self._old_data)
@@ -330,6 +327,14 @@ class EditProofs:
         if session is None:  # it was shut down, or is new
             return True
         return session not in _list_sessions(self._new_data) and self._has_second_session(session)
+
+    def _is_open_policy(self, edit: DataEdit) -> bool:
+        """Return True if an edit binds or unbinds a route map for preferences, or binds a list that names what it denies."""
+        name = str(edit.items[-1].get("name")) if edit.items else ""
+        sections = (self._old_data if edit.is_item_gone else self._new_data).sections
+        if has_key("routing.bgp*.route_maps", edit.key):
+            return sets_only_preferences(sections, name)
+        return edit.key.endswith(".prefix_lists") and admits_the_rest(sections, name)
 
     def _has_second_session(self, lost: _Session) -> bool:
         """Return True for one of two sessions with the same AS, or with the only two external neighbors."""
@@ -351,6 +356,10 @@ class EditProofs:
 
     def keeps_filtered(self, edit: DataEdit) -> bool:
         is_only_for_bgp = bool(edit.items) and not self._new_data.without_bgp.is_used(edit.key, edit.items[0])
+        if is_only_for_bgp and edit.key.startswith("route_maps"):
+            name = str(edit.items[0].get("name"))
+            if all(sets_only_preferences(data.sections, name) for data in (self._old_data, self._new_data)):
+                return True
         return self._keeps_permit(edit) or (is_only_for_bgp and self._keeps_bgp_routes(edit))
 
     def _keeps_permit(self, edit: DataEdit) -> bool:
@@ -361,7 +370,7 @@ class EditProofs:
             is_aimed = not get_object(entry, "destination").keys().isdisjoint(("prefix", "host"))
             return is_aimed and edit.key.endswith(".entries")
 
-        old = _read_entry(entry)
+        old = read_entry(entry)
         if old is None:
             return False
         routes = (item.prefix for item in self._new.forwarding.static_routes if item.prefix != DEFAULT_ROUTE)
@@ -374,9 +383,11 @@ class EditProofs:
             item for item in get_objects(self._new_data.sections, *path) if item.get("name") == definition.get("name")
         )
         entries = (other for item in lists for key in ("entries", "seqs") for other in get_objects(item, key))
-        permits = (_read_entry(other) for other in entries if other.get("action") == "permit")
+        permits = (read_entry(other) for other in entries if other.get("action") == "permit")
         # A `deny` that an entry moves behind may take its traffic.
-        has_deny = "deny" in _select(definition, ["entries", "action"]) + _select(definition, ["seqs", "action"])
+        has_deny = "deny" in select_values(definition, ["entries", "action"]) + select_values(
+            definition, ["seqs", "action"]
+        )
         return (not has_deny or not edit.is_item_gone) and any(new and new.covers(old) for new in permits)
 
     # Settings that neighbors share
@@ -397,7 +408,7 @@ class EditProofs:
             own = self._new_data.interfaces[edit.interface.name].settings
             found = (open_data(after.switches[name].data).interfaces.get(peer.name) for name, peer in peers)
             others = [item.settings for item in found if item]
-        return bool(others) and all(_select(item, keys) == _select(own, keys) for item in others)
+        return bool(others) and all(select_values(item, keys) == select_values(own, keys) for item in others)
 
     def agrees_on_region(self, edit: DataEdit) -> bool:
         return not (self._old.runs_mst and self._new.runs_mst) or self.agrees_with_neighbors(edit)
@@ -444,40 +455,3 @@ def _list_subnets(network: Network) -> Iterator[Prefix]:
 
 def _list_ends(subnet: Prefix) -> tuple[str, str]:
     return format_address(subnet.first), format_address(subnet.last)
-
-
-def _read_prefix(item: JsonObject, address_key: str, mask_key: str) -> Prefix | None:
-    with suppress(ValueError):
-        return _parse_prefix(f"{item.get(address_key)}/{str(item.get(mask_key)).lstrip('/')}")
-    return None
-
-
-def _parse_prefix(text: str) -> Prefix:
-    network = IPv4Network(text, strict=False)
-    return Prefix(int(network.network_address), network.prefixlen)
-
-
-def _read_entry(entry: JsonObject) -> _Entry | None:
-    """Return None for an entry whose addresses are no prefix."""
-    own = {**entry, **get_object(entry, "source")}
-    rest = {key: value for key, value in own.items() if key not in _ENTRY_KEYS}
-    with suppress(ValueError):
-        if "seq" in own:
-            prefix = _parse_prefix(str(own.get("prefix")))
-            shortest = int(str(own.get("greater_equal", prefix.length)))
-            longest = int(str(own.get("less_equal", _HOST_LENGTH if "greater_equal" in own else prefix.length)))
-            return _Entry(prefix, range(shortest, longest + 1), rest)
-        if own.get("any"):
-            return _Entry(DEFAULT_ROUTE, range(0), rest)
-        mask = format_address(parse_address(str(own.get("prefix_mask"))) ^ _ALL_BITS)
-        return _Entry(_parse_prefix(f"{own.get('host', own.get('prefix'))}/{mask}"), range(0), rest)
-    return None
-
-
-def _select(value: JsonValue, keys: Sequence[str]) -> list[str]:
-    """Return the values at a path that goes through lists, as sorted text."""
-    if isinstance(value, list):
-        return sorted(found for item in value for found in _select(item, keys))
-    if not keys:
-        return [] if value is None or value is False else [str(value)]
-    return _select(value.get(keys[0]), keys[1:]) if isinstance(value, Mapping) else []

@@ -102,7 +102,8 @@ SUBJECTS: Final = (
         "BGP",
         "routing.bgp",
         "The neighbor was shut down, or it goes and the second of two sessions stays. Or the edit is computed, and each "
-        "router and each AS outside keeps its routes",
+        "router and each AS outside keeps its routes. Or a route map only sets preferences, or a new prefix list permits "
+        "all that it does not name",
         EditProofs.keeps_session,
         is_partly_modelled=True,
     ),
@@ -156,7 +157,7 @@ SUBJECTS: Final = (
         "802.1X",
         "interface.network_access_control interface.service_policy_type_control_subscriber dot1x service_templates "
         "aaa.authentication.dot1x* aaa.authorization.networks",
-        "No such port drops traffic before a login",
+        "No such port drops traffic before a login, or the port only admits more hosts",
         EditProofs.stays_open,
         is_partly_modelled=True,
     ),
@@ -166,6 +167,14 @@ SUBJECTS: Final = (
         "interface.ipv4.verify_source",
         "DHCP snooping covers the port's VLANs",
         EditProofs.has_bindings,
+    ),
+    Subject(
+        "inspection",
+        "traffic through ARP inspection",
+        "arp.inspection_vlan",
+        "DHCP snooping covers the VLAN, or no untrusted trunk carries it to something that is not managed",
+        EditProofs.inspects_known_hosts,
+        is_partly_modelled=True,
     ),
     Subject(
         "bpdus",

@@ -73,6 +73,14 @@ def test_a_second_text_that_lacks_an_unread_line_is_judged_alike(folder, capsys,
     assert list_held(capsys, folder, "--after", candidate) == held
 
 
+def test_a_no_that_repeats_a_default_is_a_change_if_the_backup_has_its_line(folder, capsys):
+    edit(folder / "dist-1.cfg", ENERGY, "vstack\n")
+
+    assert run(["try", str(folder), "dist-1", "no vstack", "-o", "json"]) == 0
+    (device,) = json.loads(capsys.readouterr().out)["devices"]
+    assert ([line.split()[:2] for line in device["notJudged"]], device["notes"]) == ([["-", "vstack"]], [])
+
+
 @pytest.mark.parametrize("has_cables", [True, False])
 def test_a_known_cable_to_a_switch_that_is_not_managed_lifts_no_hold(folder, capsys, has_cables):
     for name in ("access-1.cfg", "access-2.cfg", *([] if has_cables else ["cables.csv"])):

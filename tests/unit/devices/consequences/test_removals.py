@@ -19,6 +19,7 @@ TRUNK = "switchport mode trunk; switchport trunk allowed vlan 10,20,99"
 DESKS = "int range gi1/0/1 - 3"
 BGP = "router bgp 64500"
 FAMILY = f"{BGP}; address-family ipv4"
+BOGONS = "ip prefix-list BOGONS seq 90 permit 0.0.0.0/0 le 32; ip prefix-list BOGONS seq 10 deny"
 
 
 @cache
@@ -129,6 +130,9 @@ MISTAKES = {
         "no ip route 192.0.2.0 255.255.255.0 Null0",
         "no ip prefix-list OWN seq 10 permit 192.0.2.0/24; ip prefix-list OWN seq 10 permit 192.0.2.0/25",
         "route-map OUT deny 5",
+        f"route-map IN permit 10; match as-path 9; set local-preference 200; {FAMILY}; "
+        "neighbor 203.0.113.1 route-map IN in; neighbor 203.0.113.5 route-map IN in",
+        f"{BOGONS} 0.0.0.0/0; {FAMILY}; neighbor 203.0.113.1 prefix-list BOGONS in; neighbor 203.0.113.5 prefix-list BOGONS in",
         "route-map OUT permit 10; match as-path 9",
         "no route-map OUT",
     ),
@@ -204,6 +208,8 @@ SOUND = {
         "no ip prefix-list OWN seq 10 permit 192.0.2.0/24; ip prefix-list OWN seq 10 permit 192.0.2.0/23 le 24",
         "ip prefix-list OWN seq 20 permit 198.51.100.0/24",
         "route-map OUT permit 10; set metric 20; set as-path prepend 64500",
+        f"route-map IN permit 10; set local-preference 200; {FAMILY}; neighbor 203.0.113.1 route-map IN in",
+        f"{BOGONS} 192.168.0.0/16 le 32; {FAMILY}; neighbor 203.0.113.1 prefix-list BOGONS in",
         "no route-map SPARE; no ip prefix-list SPARE",
     ),
     build_core: (
@@ -290,6 +296,27 @@ def test_an_extended_list_of_nat_may_grow_or_exempt_a_destination(lines, is_held
         "ip nat inside source list MORE interface GigabitEthernet0/0/1 overload"
     )
     assert bool(select_held(campus, f"edge: ip access-list extended MORE; {lines}")) is is_held
+
+
+@pytest.mark.parametrize(("mode", "is_held"), [("multi-auth", False), ("single-host", True)])
+def test_closed_ports_may_admit_more_hosts(mode, is_held):
+    campus = build_core().edit(
+        f"core: {DESKS}; authentication port-control auto; authentication host-mode multi-domain"
+    )
+    assert bool(select_held(campus, f"core: {DESKS}; authentication host-mode {mode}")) is is_held
+
+
+def test_one_of_two_gateways_is_held_when_its_address_leaves_the_subnet():
+    ticket = "dist-2: int vlan10; ip address 198.51.{}.7 255.255.255.0"
+
+    assert select_held(build_redundant(), ticket.format(100)) == []
+    assert [item.name for item in select_held(build_redundant(), ticket.format(101))] == ["dist-2:setting-interface"]
+
+
+@pytest.mark.parametrize(("snooping", "is_held"), [("", True), ("; ip dhcp snooping; ip dhcp snooping vlan 99", False)])
+def test_arp_inspection_needs_bindings_for_the_hosts_behind_a_switch_that_is_not_managed(snooping, is_held):
+    campus = build_core().edit("core: int vlan99; ip helper-address 192.0.2.67" + snooping)
+    assert bool(select_held(campus, "core: ip arp inspection vlan 99")) is is_held
 
 
 def test_a_port_without_a_link_is_not_in_use():

@@ -12,7 +12,7 @@ _REMOVAL: Final = re.compile(r"(?:no|default) +(.+)", re.IGNORECASE)
 _HARMLESS: Final = re.compile(
     r"(?:no )?(?:ip )?(?:\S+ )??(?:description|remark|logging|snmp\S*|ntp|clock|banner|flow\S*|qos|\S+-queue|service-policy)\b"
     r"|(?:no )?(?:alias|archive|boot|call-home|class-map|crypto pki|diagnostic|energywise|event manager|license|macro|memory"
-    r"|policy-map|service|version|ip (?:http|domain|name-server|route-cache)|line (?:con|aux))\b"
+    r"|policy-map|service|version|vstack|ip (?:http|domain|name-server|route-cache)|line (?:con|aux))\b"
 )
 
 
@@ -32,7 +32,8 @@ def parse_paths(text: str) -> Iterator[LinePath]:
 
 def list_idle_steps(steps: Iterable[Step]) -> list[Step]:
     """Return the `no` forms that were refused, or left the data as it was."""
-    return [step for step in steps if _REMOVAL.fullmatch(step.line.text) and not step.changed and not step.is_skipped]
+    idle = (step for step in steps if not step.changed and (step.is_default or not step.is_skipped))
+    return [step for step in idle if _REMOVAL.fullmatch(step.line.text)]
 
 
 def list_unread_removals(steps: Iterable[Step], unread: Sequence[LinePath]) -> Iterator[tuple[Step, LinePath]]:
