@@ -1359,26 +1359,34 @@ spec:
                   waitsBehind:
                     type: boolean
                     description: This spec came after those commits, and only waits because its write would carry them along.
-                  pendingOutage:
-                    description: Set instead of `outageCommits` while the reason is another wait, such as a pause or a device
-                      that is off.
-                    properties:
-                      commits:
-                        description: The commits that would cause it, newest first.
-                        items:
-                          maxLength: 40
-                          minLength: 40
-                          pattern: ^[0-9a-f]{40}$
+                  pendingOutages:
+                    items:
+                      description: An outage that a write waits for.
+                      properties:
+                        commits:
+                          description: The commits that would cause it, newest first.
+                          items:
+                            maxLength: 40
+                            minLength: 40
+                            pattern: ^[0-9a-f]{40}$
+                            type: string
+                          maxItems: 16
+                          type: array
+                        consent:
+                          description: The consent that this configuration has to give, if any.
+                          maxLength: 131072
                           type: string
-                        maxItems: 16
-                        type: array
-                      consent:
-                        description: The consent that this configuration has to give, if any.
-                        maxLength: 131072
-                        type: string
-                    required:
-                    - commits
-                    type: object
+                        lacksSample:
+                          type: boolean
+                          description: A sample that it was judged from is missing, so that only a revert or a consent ends
+                            it.
+                      required:
+                      - commits
+                      type: object
+                    maxItems: 4
+                    type: array
+                    description: Each outage that holds the write, also while the reason is another, such as a device that
+                      is off.
                   dueConsents:
                     items:
                       description: A consent that something waits for. It counts once it is in Git, in a commit by someone

@@ -43,6 +43,7 @@ MAX_PLAN_NOTES: Final = 20
 MAX_UNSAVED_CHANGES: Final = 20
 MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
+MAX_PENDING_OUTAGES: Final = 4
 MAX_COMMIT_RECORDS: Final = 20
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
@@ -229,6 +230,8 @@ class PendingOutage(Model):
     """The commits that would cause it, newest first."""
     consent: Annotated[str, Field(max_length=128 * 1024)] = ""
     """The consent that this configuration has to give, if any."""
+    lacks_sample: bool | None = None
+    """A sample that it was judged from is missing, so that only a revert or a consent ends it."""
 
 
 class Grant(Model):
@@ -275,8 +278,8 @@ class Grant(Model):
     """Set if the write waits for a consent to an outage: the commits that would cause it, newest first."""
     waits_behind: bool | None = None
     """This spec came after those commits, and only waits because its write would carry them along."""
-    pending_outage: PendingOutage | None = None
-    """Set instead of `outageCommits` while the reason is another wait, such as a pause or a device that is off."""
+    pending_outages: Annotated[tuple[PendingOutage, ...], Field(max_length=MAX_PENDING_OUTAGES)] | None = None
+    """Each outage that holds the write, also while the reason is another, such as a device that is off."""
     due_consents: DueConsents | None = None
     """The consents that the write waits for. `status.verdict.consents` repeats them."""
     wait_reason: Reason | None = None

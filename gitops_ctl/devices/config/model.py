@@ -10,6 +10,7 @@ from typing import Final, NamedTuple, Self
 
 from gitops_ctl.api.cisco.device_status import HealthObservation
 from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_EARLIER_COMMITS,
     ApplyRecord,
     CommitResult,
     Grant,
@@ -181,13 +182,15 @@ class ConfigState:
         return self.applied_commit or (self.grant.base_commit if self.grant else None) or ""
 
     @property
-    def stored_outage(self) -> PendingOutage | None:
-        """The outage that holds it by the stored grant, whichever reason that shows."""
+    def stored_outages(self) -> tuple[PendingOutage, ...]:
+        """The outages that hold it by the stored grant. One that 0.7.0 stored has only the outage that it shows."""
         grant = self.grant
-        if grant is None or not grant.outage_commits:
-            return grant.pending_outage if grant else None
+        if grant is None:
+            return ()
+        if grant.pending_outages or not grant.outage_commits:
+            return grant.pending_outages or ()
         due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
-        return PendingOutage(commits=grant.outage_commits, consent=next(due, ""))
+        return (PendingOutage(commits=grant.outage_commits, consent=next(due, "")),)
 
     @property
     def is_granted(self) -> bool:
@@ -418,6 +421,7 @@ class OutageHold(NamedTuple):
         consent: the value of the annotation that gives it; empty if this configuration has none to give.
         is_behind: its spec is from a later commit than those.
         data_commits: the ones to name and to revert. They differ if `commits` have only resolved the data of others.
+        pending: this outage, and the earlier ones that are kept behind it, as the grant stores them.
     """
 
     message: str
@@ -426,6 +430,11 @@ class OutageHold(NamedTuple):
     reason: str = GrantReason.CONSENT_REQUIRED
     is_behind: bool = False
     data_commits: tuple[str, ...] = ()
+    pending: tuple[PendingOutage, ...] = ()
+
+    @property
+    def named_commits(self) -> tuple[str, ...]:
+        return (self.data_commits or self.commits)[:MAX_EARLIER_COMMITS]
 
 
 class Pace(NamedTuple):

@@ -236,7 +236,7 @@ class NetworkJudge:
             list_edits=self._find_list_edits(edits),
             history=history,
             released=[version for version in free if version.device in was_stopped],
-            kept=predict_kept_holds(statuses, accepted=judge_earlier(accepted), draft=draft),
+            kept=predict_kept_holds(statuses, draft),
         )
 
     def _ask(

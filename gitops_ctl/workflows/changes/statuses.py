@@ -63,12 +63,10 @@ def read_live_status(config: JsonObject) -> SwitchStatus:
     # A switch may be held for the outage of another. To write its valid consent anew would make a revert conflict.
     due = state.grant.due_consents if state.grant else None
     is_asked = any(consent.annotation == ANNOTATION_ALLOW_OUTAGE for consent in due or ())
-    outage = state.stored_outage
     return structs.replace(
         read_status(state),
         void_consent=get_consent(config) if is_asked else None,
-        held_commits=outage.commits if outage else (),
-        due_consent=outage.consent if outage else "",
+        kept_outages=tuple((item.commits, item.consent) for item in state.stored_outages if item.lacks_sample),
     )
 
 

@@ -3,11 +3,13 @@
 The judge sees no outage behind a switch that is silent, or whose sample was lost. That must not release a held commit.
 """
 
+from collections import defaultdict
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_PENDING_OUTAGES, PendingOutage
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import sort_names
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -48,6 +50,10 @@ class _HeldCommits:
     holds: dict[str, OutageHold] = field(default_factory=dict)
     evidence: _Evidence = field(default_factory=set)
 
+    def list_lost(self, known: _Evidence, judged: JudgedNetwork) -> set[str]:
+        """Return the declared devices of which less is `known` now."""
+        return {device for device, _ in self.evidence - known if device in judged.samples}
+
 
 class KeptHolds:
     """Remembers the outage holds of one network. A new manager takes them from the grants."""
@@ -87,7 +93,7 @@ class KeptHolds:
         present = {config.key.name for config, _ in members}
         kept: dict[str, OutageHold] = {}
         for commits, held in list(self._held.items()):
-            lost = {device for device, _ in held.evidence - evidence if device in judged.samples}
+            lost = held.list_lost(evidence, judged)
             if lost and _is_unanswered(held.holds, judged, present):
                 names = held.holds.keys() & declarations.keys()
                 kept |= {name: _build_hold(held.holds[name], declarations[name], lost) for name in names}
@@ -97,35 +103,38 @@ class KeptHolds:
         current = {name: hold for name, hold in judged.holds.items() if hold.commits}
         for name, hold in current.items():
             self._held.setdefault(hold.commits, _HeldCommits()).holds[name] = hold
+        pending: dict[str, list[PendingOutage]] = defaultdict(list)
         for held in self._held.values():
             held.evidence |= evidence
-        return {**judged.holds, **kept, **current}
+            lacks = bool(held.list_lost(evidence, judged)) or None
+            for name, hold in held.holds.items():
+                pending[name].append(
+                    PendingOutage(commits=hold.named_commits, consent=hold.consent, lacks_sample=lacks)
+                )
+
+        holds = {**judged.holds, **kept, **current}
+        return {name: hold._replace(pending=tuple(pending[name][:MAX_PENDING_OUTAGES])) for name, hold in holds.items()}
 
     def _read_grants(self, judged: JudgedNetwork, members: Members) -> None:
         """Take the stored holds that the judge no longer finds. The ports of any device may have been their cause."""
         self._has_read_grants = True
         for config, _ in members:
-            stored = config.stored_outage
             found = judged.holds.get(config.key.name)
-            if stored is None or (found and found.commits):
-                continue
             is_behind = bool(config.grant and config.grant.waits_behind)
-            hold = OutageHold("", stored.commits, stored.consent, is_behind=is_behind)
-            ports = {(device, _PORTS) for device in judged.samples}
-            self._held.setdefault(hold.commits, _HeldCommits(evidence=ports)).holds[config.key.name] = hold
+            for stored in config.stored_outages:
+                if stored.lacks_sample or not (found and found.commits):
+                    ports = {(device, _PORTS) for device in judged.samples}
+                    held = self._held.setdefault(stored.commits, _HeldCommits(evidence=ports))
+                    held.holds[config.key.name] = OutageHold("", stored.commits, stored.consent, is_behind=is_behind)
 
 
-def predict_kept_holds(
-    statuses: Mapping[str, SwitchStatus], *, accepted: NetworkJudgement, draft: NetworkJudgement
-) -> dict[str, tuple[str, ...]]:
+def predict_kept_holds(statuses: Mapping[str, SwitchStatus], draft: NetworkJudgement) -> dict[str, tuple[str, ...]]:
     """Return the devices that stay held after a draft although no sample shows their outage, with the commits."""
-    judged = {device for hold in accepted.holds for device in hold.devices}
-    stored = {new: statuses[new.name] for _, new in draft.writes if new.device not in judged}
+    stored = [(new, commits, due) for _, new in draft.writes for commits, due in statuses[new.name].kept_outages]
     consented = draft.consented
-    unanswered = {
-        own.held_commits for new, own in stored.items() if _lacks_consent(new.name, own.due_consent, consented)
-    }
-    return {new.device: own.held_commits for new, own in stored.items() if own.held_commits in unanswered - {()}}
+    unanswered = {commits for new, commits, due in stored if _lacks_consent(new.name, due, consented)}
+    judged = {device for hold in draft.holds for device in hold.devices}
+    return {new.device: commits for new, commits, _ in stored if commits in unanswered and new.device not in judged}
 
 
 def _lacks_consent(name: str, due: str, harmful: Mapping[str, Collection[str]]) -> bool:

@@ -19,7 +19,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
         closed_window: why its window is closed.
         void_consent: if the controller asks it for a consent to outages, the one that it has, or "". The manager knows
             that from Git.
-        held_commits, due_consent: of a hold for an outage, as its grant has it. Only a preview reads them.
+        kept_outages: the commits and the due consent of each hold that lacks a sample. Only a preview reads them.
     """
 
     base: str
@@ -29,8 +29,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     closed_window: str = ""
     void_consent: str | None = None
     written: tuple[str, ...] = ()
-    held_commits: tuple[str, ...] = ()
-    due_consent: str = ""
+    kept_outages: tuple[tuple[tuple[str, ...], str], ...] = ()
 
 
 def read_status(config: ConfigState) -> SwitchStatus:

@@ -10,6 +10,7 @@ from typing import Any
 
 from msgspec import Struct, structs
 
+from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt, PendingOutage
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -26,7 +27,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
         source, file, device: where Git last declared it, and for which CiscoDevice.
         replacement: that of the last object whose device has had a spec; None if it was only compared so far.
         is_held: its next write waits for the consent `after-restore`.
-        outage_commits, outage_consent: those of the outage that holds it.
+        outages: those that hold it.
         halts: its last failure, and the one that halts it.
     """
 
@@ -36,8 +37,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
     device: str
     replacement: int | None = None
     is_held: bool = False
-    outage_commits: tuple[str, ...] = ()
-    outage_consent: str = ""
+    outages: tuple[dict[str, Any], ...] = ()
     halts: tuple[dict[str, Any], ...] = ()
 
     def list_halts(self) -> list[Halt]:
@@ -58,11 +58,10 @@ def resume_config(config: ConfigState, record: DeviceRecord | None) -> ConfigSta
         return config
 
     grant = config.grant or Grant(generation=0, state="Waiting", reason=GrantReason.PLAN_PENDING.value)
-    outage = PendingOutage(commits=record.outage_commits, consent=record.outage_consent)
     known = {
         "base_commit": record.commit,
         "halt": grant.halt or next((halt for halt in record.list_halts() if not halt.secret), None),
-        "pending_outage": outage if outage.commits else None,
+        "pending_outages": tuple(parse(PendingOutage, outage) for outage in record.outages) or None,
         "restore": "Held" if record.is_held else grant.restore,
     }
     # The earlier grant is not the stored one, so its generation must not be current.
@@ -103,7 +102,6 @@ def build_record(
     if earlier is not None and config.resumes:
         halts = _keep_newest([*earlier.list_halts(), *halts])
 
-    outage = config.stored_outage
     written_chassis = earlier.replacement if earlier is not None else None
     return DeviceRecord(
         commit=config.base_commit,
@@ -112,8 +110,7 @@ def build_record(
         device=config.device.name,
         replacement=config.replacement if config.applied_commit else written_chassis,
         is_held=config.grant is not None and config.grant.restore == "Held",
-        outage_commits=outage.commits if outage else (),
-        outage_consent=outage.consent if outage else "",
+        outages=tuple(dict(outage.to_dict()) for outage in config.stored_outages),
         halts=tuple(dict(halt.to_dict()) for halt in halts),
     )
 

@@ -3,7 +3,6 @@
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import (
-    MAX_EARLIER_COMMITS,
     Grant,
     Halt,
     PendingOutage,
@@ -50,8 +49,6 @@ class GrantBuilder:
         halt = secret_halt or self._choose_halt(config, decision, commit)
         wait_reason = find_wait_reason(self._fleet, config) if decision.reason == GrantReason.SUPERSEDED else ""
 
-        outage = self._find_outage(config, commit)
-
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -70,8 +67,8 @@ class GrantBuilder:
             default_check_mode=declaration.has_default_check_mode or None,
             expected_routes=self._choose_routes(config, decision),
             sibling_keys=self._claims.list_sibling_keys(config) or None,
-            outage_commits=outage.commits if hold and outage else None,
-            pending_outage=None if hold else outage,
+            outage_commits=(hold.named_commits or None) if hold else None,
+            pending_outages=self._list_pending_outages(config, commit) or None,
             waits_behind=(hold.is_behind or None) if hold else None,
             due_consents=list_due_consents(self._fleet, config, decision, halt) or None,
             wait_reason=wait_reason or None,
@@ -85,15 +82,12 @@ class GrantBuilder:
             resumes=config.resumes,
         )
 
-    def _find_outage(self, config: ConfigState, commit: str | None) -> PendingOutage | None:
-        """Return the outage that holds a write. It is stored with any reason, so that a new manager can keep it."""
+    def _list_pending_outages(self, config: ConfigState, commit: str | None) -> tuple[PendingOutage, ...]:
+        # Those from its record stay until the spec of a new object is found in Git, and so can be judged.
+        if config.resumes and commit is None:
+            return config.stored_outages
         hold = self._fleet.outages.get(config.key)
-        if hold is not None and hold.commits:
-            return PendingOutage(
-                commits=(hold.data_commits or hold.commits)[:MAX_EARLIER_COMMITS], consent=hold.consent
-            )
-        # The hold from its record stays until the spec of a new object is found in Git, and so can be judged.
-        return config.stored_outage if config.resumes and commit is None else None
+        return hold.pending if hold else ()
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
         """Return when the state and the reason began. That times a slot, and a worker's silence."""

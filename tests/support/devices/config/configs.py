@@ -144,7 +144,7 @@ def a_full_config() -> dict[str, Any]:
             "baseCommit": "b" * 40,
             "waitsBehind": True,
             "outageCommits": ["a" * 40],
-            "pendingOutage": {"commits": ["a" * 40], "consent": "access-1:vlan-10"},
+            "pendingOutages": [{"commits": ["a" * 40], "consent": "access-1:vlan-10", "lacksSample": True}],
             "defaultCheckMode": True,
             "expectedRoutes": [{"address": "0.0.0.0/0", "vrf": "guests", "mayLose": ["access-1"]}],
             "dueConsents": [DUE_CONSENT],

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from gitops_ctl.api.cisco.iosxe_config_status import Grant
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, PendingOutage
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.devices.config.model import DeclaredConfig, OutageHold
@@ -47,7 +47,7 @@ def keep(kept, holds, harmful, samples, *, grant=None):
 )
 def test_a_hold_that_the_judge_drops_stays_only_while_evidence_is_missing(harmful, samples, is_held):
     kept = KeptHolds()
-    assert keep(kept, HOLDS, UNANSWERED, SAMPLES) == HOLDS
+    assert keep(kept, HOLDS, UNANSWERED, SAMPLES).keys() == HOLDS.keys()
     assert keep(kept, {}, harmful, samples).keys() == (HOLDS.keys() if is_held else set())
 
 
@@ -55,6 +55,20 @@ def test_a_switch_that_was_silent_before_the_hold_keeps_nothing_held():
     kept = KeptHolds()
     keep(kept, HOLDS, UNANSWERED, SILENT)
     assert keep(kept, {}, UNANSWERED, SILENT) == {}
+
+
+def test_a_hold_that_is_kept_behind_a_later_one_is_stored_too():
+    kept = KeptHolds()
+    keep(kept, HOLDS, UNANSWERED, SAMPLES)
+    later = {"dist": OutageHold("", (FIRST,), "core:vlan-20; spec sha256:2; after 1")}
+    pending = keep(kept, later, UNANSWERED, SILENT)["dist"].pending
+    assert [(item.commits, item.lacks_sample) for item in pending] == [(COMMITS, True), ((FIRST,), None)]
+
+    grant = Grant(generation=1, state="Waiting", pending_outages=pending)
+    assert [item.commits for item in keep(KeptHolds(), later, UNANSWERED, SILENT, grant=grant)["dist"].pending] == [
+        COMMITS,
+        (FIRST,),
+    ]
 
 
 def test_a_new_manager_keeps_the_stored_hold_and_asks_for_a_consent_to_the_present_spec():
@@ -82,7 +96,8 @@ def test_a_hold_that_only_the_record_has_is_kept_until_the_samples_are_back(reas
     fleet = Fleet(["dist"])
     fleet.set("dist", is_lost=reason == "WriteInterrupted")
     fleet.declare("dist", source=key("repository"), device="dist")
-    fleet.outages = {key("dist"): OutageHold("an outage", (FIRST,), "access:vlan-10; spec sha256:1; after 1")}
+    pending = (PendingOutage(commits=(FIRST,), consent=CONSENT),)
+    fleet.outages = {key("dist"): OutageHold("an outage", (FIRST,), CONSENT, pending=pending)}
     assert fleet.reconcile() == [reason]
     declared = fleet.declarations[key("dist")]
     record = build_record(fleet.configs["dist"], declared, None)
