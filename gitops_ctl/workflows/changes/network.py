@@ -89,7 +89,7 @@ class DraftJudgement:
 
     @property
     def waits(self) -> dict[str, WriteWait]:
-        devices = self.devices | {version.device for version in self.released}
+        devices = (self.devices | {version.device for version in self.released}).difference(self.kept)
         return {device: wait for device, wait in self.draft.order.waits.items() if device in devices}
 
     def build_answer(self, waves: Sequence[Collection[str]]) -> NetworkAnswer:
@@ -223,7 +223,8 @@ class NetworkJudge:
 
         # The parent counts here, because a held commit and its consent can be pushed together.
         edited = {edit.new.name for edit in edits}
-        stopped = _list_stopped(draft)
+        kept = predict_kept_holds(statuses, draft)
+        stopped = _list_stopped(draft) | kept.keys()
         free = [new for _, new in draft.writes if new.name not in edited and new.device not in stopped]
         was_stopped = _list_stopped(judge_earlier(history)) if free else set()
         return DraftJudgement(
@@ -236,7 +237,7 @@ class NetworkJudge:
             list_edits=self._find_list_edits(edits),
             history=history,
             released=[version for version in free if version.device in was_stopped],
-            kept=predict_kept_holds(statuses, draft),
+            kept=kept,
         )
 
     def _ask(
