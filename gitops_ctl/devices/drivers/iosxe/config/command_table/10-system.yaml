@@ -15,6 +15,7 @@ system:
   temperature_threshold_yellow: system environment temperature threshold yellow | {.}
   scheduler_allocate: {$command: "scheduler allocate | {interrupt_time} {process_time}"}
   exec_aliases: {command: "alias exec {name} | {.}"}
+  configure_aliases: {command: "alias configure {name} | {.}"}
   platform:
     console: platform console | {.}
     qfp_utilization_monitor_load: platform qfp utilization monitor load | {.}
@@ -167,7 +168,7 @@ system:
 
 service:
   $flags: [service, password-encryption, tcp-keepalives-in, tcp-keepalives-out, compress-config, sequence-numbers, call-home, internal, unsupported-transceiver,
-           tcp-small-servers, udp-small-servers]
+           tcp-small-servers, udp-small-servers, config]
   counters_max_age: service counters max age | {.}
   pad: ~service pad
   dhcp_config: ~service dhcp

@@ -40,6 +40,10 @@ system:
     igmp_snooping_querier_version: ip igmp snooping querier version | {.}
     igmp_snooping_querier_max_response_time: ip igmp snooping querier max-response-time | {.}
     igmp_snooping_querier_timer_expiry: ip igmp snooping querier timer expiry | {.}
+    igmp_snooping_querier_address: ip igmp snooping querier address | {.}
+    igmp_snooping_vlans:
+      querier: ip igmp snooping vlan {id} querier
+      querier_address: ip igmp snooping vlan {id} querier address | {.}
   - {$within: redundancy, redundancy_mode: "mode | {.}"}
   - {$within: transceiver type all, transceiver_type_all_monitoring: monitoring}
   - {$within: control-plane, control_plane_service_policy_input: "service-policy input {.}"}
@@ -61,6 +65,7 @@ license:
   boot_level: license boot level | {.} [addon {boot_level_network_advantage_addon}] [addon {boot_level_network_essentials_addon}]
   smart_transport_type: license smart transport | {.:Off=off}
   smart_url_cslu: license smart url cslu | {.}
+  smart_enable: license smart enable
   accept_eula: license accept end user agreement
 
 stackwise_virtual:

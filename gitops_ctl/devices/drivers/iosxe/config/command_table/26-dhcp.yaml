@@ -7,6 +7,12 @@ dhcp:
 dhcp_pools:
   $mode: ip dhcp pool {name}
   host_number: host | {.} [{host_mask}]
+  client_identifier: client-identifier | {.}
+  hardware_address: hardware-address | {.}
+  addresses:
+    client_id:
+      - {$line: 'address {ip} | client-id "{.}" {ascii?}', $when: ascii=true}
+      - {$line: "address {ip} | client-id {.}", $when: ascii!=true}
   secondary_networks: {mask: "network {number} {.} {secondary?}"}
   client_name: client-name | {.}
   bootfile: bootfile | {.}

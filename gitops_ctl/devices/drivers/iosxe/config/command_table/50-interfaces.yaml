@@ -82,7 +82,7 @@ $interface_blocks:
       area_tag: ip router isis {.}
       network_point_to_point: ~isis network point-to-point
       ipv4_metric_levels: {value: "isis metric {.} {level}"}
-    mpls: {ip: mpls ip, mtu: "mpls mtu | {.}"}
+    mpls: {ip: mpls ip, mtu: "mpls mtu | {.}", traffic_eng_tunnels: mpls traffic-eng tunnels}
     bfd:
       enable: ~bfd enable
       template: bfd template | {.}
@@ -261,6 +261,9 @@ $interface_blocks:
       vlans:
         cost: spanning-tree vlan {id} cost | {.}
         port_priority: spanning-tree vlan {id} port-priority | {.}
+      mst_instances:
+        cost: spanning-tree mst {id} cost | {.}
+        port_priority: spanning-tree mst {id} port-priority | {.}
 
 interfaces:
   loopbacks: {$mode: "interface Loopback{id}", <<: *routed, source_templates: *source_templates}

@@ -17,7 +17,7 @@ $bgp_blocks:
     fall_over_bfd: neighbor {ip} fall-over bfd | {fall_over_bfd_multi_hop?multi-hop} {fall_over_bfd_single_hop?single-hop} {fall_over_bfd_check_control_plane_failure?check-control-plane-failure} {fall_over_bfd_strict_mode?strict-mode}
   - &bgp_policy
     activate: {$line: "neighbor {ip} activate", $default: true}
-    send_community: neighbor {ip} send-community | {.}
+    send_community: {$line: "neighbor {ip} send-community || {.}", $undo: "no neighbor {ip} send-community {.}"}
     inherit_peer_policy: neighbor {ip} inherit peer-policy {.}
     route_reflector_client: neighbor {ip} route-reflector-client
     next_hop_self: neighbor {ip} next-hop-self | {next_hop_self_all?all}
@@ -47,7 +47,7 @@ $bgp_blocks:
     timers_keepalive: neighbor {name} timers | {.} {timers_holdtime} [{timers_minimum_neighbor_holdtime}]
     fall_over_bfd: neighbor {name} fall-over bfd | {fall_over_bfd_multi_hop?multi-hop} {fall_over_bfd_single_hop?single-hop} {fall_over_bfd_check_control_plane_failure?check-control-plane-failure} {fall_over_bfd_strict_mode?strict-mode}
   - &group_policy
-    send_community: neighbor {name} send-community | {.}
+    send_community: {$line: "neighbor {name} send-community || {.}", $undo: "no neighbor {name} send-community {.}"}
     route_reflector_client: neighbor {name} route-reflector-client
     next_hop_self: neighbor {name} next-hop-self | {next_hop_self_all?all}
     default_originate: neighbor {name} default-originate | [route-map {default_originate_route_map}]
@@ -195,6 +195,10 @@ routing:
         $exit: exit-address-family
         <<: *eigrp
         af_interfaces: *eigrp_interface
+  ipv6_ospf_processes:
+    $mode: ipv6 router ospf {id}
+    graceful_restart: graceful-restart
+    redistribute_static: redistribute static
   ospfv3_processes:
     $mode: router ospfv3 {process_id}
     <<: *ospfv3
@@ -279,7 +283,7 @@ routing:
       route_maps: {$command: "route-map {route_map_name} {direction}"}
       route_reflector_client: route-reflector-client
       allowas_in_as_number: allowas-in | {.}
-      send_community: send-community | {.}
+      send_community: {$line: "send-community || {.}", $undo: "no send-community {.}"}
     peer_session_templates:
       $mode: template peer-session {template_name}
       $exit: exit-peer-session

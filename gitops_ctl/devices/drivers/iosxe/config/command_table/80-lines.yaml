@@ -34,6 +34,7 @@ line:
     transport_input_none: ~transport input | none
     transport_output: ~transport output | {.}
     escape_character: escape-character | {.}
+    activation_character: activation-character | {.}
     stopbits: stopbits | {.}
     speed: speed | {.}
   auxes: {<<: *line, $within: "line aux {number}"}

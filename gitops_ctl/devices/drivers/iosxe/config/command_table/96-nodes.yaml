@@ -4,7 +4,7 @@ $nodes:
   boot_start_marker: {$line: boot-start-marker, $generated: true}
   boot_end_marker: {$line: boot-end-marker, $generated: true}
   $leaves:
-    [cdp run, cdp advertise-v2, lldp reinit, service dhcp, service config, service nagle, service linenumber,
+    [cdp run, cdp advertise-v2, lldp reinit, service dhcp, service nagle, service linenumber,
      service private-config-encryption, ethernet cfm alarm delay, ethernet cfm alarm reset, standby redirects,
      ip ftp passive, ip igmp snooping querier, ip multicast route-limit, ip nbar classification dns classify-by-domain, ip ssh version,
      ip ssh rsa keypair-name, ip ssh dscp, ip tcp timestamp, ip finger, ip http port, ip http secure-port, ip domain timeout, ip dns server,

@@ -23,6 +23,10 @@ _LISTS: Final = tuple(
     )
 )
 """A command adds its items to those of the line with the same start and end, and takes them from the other lines."""
+_SEND_COMMUNITY: Final = re.compile(
+    r"(?P<start>(?:neighbor \S+ )?send-community)(?: (?P<kind>standard|extended|both))?"
+)
+_COMMUNITY_KINDS: Final = {"standard": {"standard"}, "extended": {"extended"}, "both": {"standard", "extended"}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +47,8 @@ def combine_lists(command: str, present: Collection[str], *, is_whole: bool = Fa
         if command.startswith(f"{ALLOWED} except ") and not is_whole:
             return _keep_unchanged(lines, [command])
         return _keep_unchanged(lines, _combine_allowed([*lines, command], ALL_VLANS if is_whole else None))
+    if typed := _SEND_COMMUNITY.fullmatch(command.removeprefix("no ")):
+        return _combine_communities(typed, present, is_removal=command.startswith("no "))
     for pattern in _LISTS:
         if typed := pattern.fullmatch(command.removeprefix("no ")):
             found = filter(None, map(pattern.fullmatch, present))
@@ -73,6 +79,16 @@ def _combine_items(typed: re.Match[str], present: Iterable[re.Match[str]], *, is
             old.append(line[0])
             new += _join_items(line, kept)
     return LineChange(old, [*new, *_join_items(typed, lacking)])
+
+
+def _combine_communities(typed: re.Match[str], present: Collection[str], *, is_removal: bool) -> LineChange:
+    """IOS turns standard and extended communities on and off one by one, and shows them in one line."""
+    lines = {f"{typed['start']} {word}": kinds for word, kinds in _COMMUNITY_KINDS.items()}
+    old = [line for line in lines if line in present]
+    sent = {kind for line in old for kind in lines[line]}
+    named = _COMMUNITY_KINDS[typed["kind"] or "standard"]
+    sent = sent - named if is_removal else sent | named
+    return _keep_unchanged(old, [line for line, kinds in lines.items() if kinds == sent])
 
 
 def _split_items(line: re.Match[str]) -> dict[str, None]:

@@ -32,7 +32,8 @@ _OTHER_FIRST_WORDS: Final = (
     "alias ap app-hosting call-home certificate channel-protocol energywise flowcontrol glbp hw-module identity iox "
     "keepalive kron lacp macro macsec mdix mka mls netconf-yang pagp parser platform pnp priority-queue privilege ptp "
     "qos queue-set redundancy rep restconf rmon scheduler sdm srr-queue stack-mac stack-power table-map time-range "
-    "absolute-timeout session-limit single-connection process transceiver wireless wlan wsma"
+    "absolute-timeout session-limit single-connection process transceiver wireless wlan wsma backup clns compatible "
+    "hold-queue lisp random-detect reserved-only rsvp voice xconnect"
 )
 """Words that start an IOS command, whether or not the table has it."""
 _BEFORE_SECRET: Final = re.compile(r"pas|sec|.*key|com|auth(?:entication)?$|priv$|md5|sha|psk|pmk|token|text|host")
@@ -149,7 +150,7 @@ def _find_first_mistake(words: Sequence[str]) -> str:
         search = search_spellings(" ".join([keyword, *words[1:]]), None, 1)[1]
         if search.has_match or search.end > len(keyword) + 1:
             return f"did you mean {keyword}?"
-    return "no known IOS XE command starts with this word; if the line is a comment, put `!` before it"
+    return "no key has a command that starts with this word; send a command with a CLI template, and put `!` before a comment"
 
 
 def _list_similar(word: str, keywords: Collection[str]) -> list[str]:

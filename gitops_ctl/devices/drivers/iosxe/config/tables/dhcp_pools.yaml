@@ -7,6 +7,12 @@ network_number: network/primary-network/number
 network_mask: network/primary-network/mask
 host_number: host/number
 host_mask: host/mask
++client_identifier: client-identifier
++hardware_address: {$to: hardware-address/hardware-address-val, $convert: dotted_mac}
++addresses:
+  $list: address[ip={ip}]
+  client_id: client-id
+  ascii: ascii
 default_routers: {$items: default-router/default-router-list}
 dns_servers: {$items: dns-server/dns-server-list}
 next_servers: {$items: next-server}

@@ -126,6 +126,7 @@ $blocks:
     mpls:
       ip: mpls/ip
       mtu: mpls/mtu
+      +traffic_eng_tunnels: mpls/traffic-eng/tunnels
     bfd:
       $at: bfd
       enable: enable
@@ -443,6 +444,10 @@ $blocks:
       +port_priority: port-priority
       +vlans:
         $list: vlan[vlan-ids={id}]
+        cost: cost
+        port_priority: port-priority
+      +mst_instances:
+        $list: mst/mst-instance[instance={id}]
         cost: cost
         port_priority: port-priority
     device_tracking: device-tracking

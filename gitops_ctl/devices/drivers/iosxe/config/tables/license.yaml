@@ -4,6 +4,7 @@ boot_level_network_advantage_addon: boot/level/network-advantage/addon
 boot_level_network_essentials_addon: boot/level/network-essentials/addon
 smart_transport_type: smart/transport-type
 smart_url_cslu: smart/url/cslu
++smart_enable: smart/enable
 accept_eula: [accept/agreement, accept/end, accept/user]
 udi_pid: udi/pid
 udi_sn: udi/sn

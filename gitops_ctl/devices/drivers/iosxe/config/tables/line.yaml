@@ -21,6 +21,7 @@ $blocks:
         - {$list: "authorization/commands-v2[enable-level={level}]", list_name: auth-name}
         - {$list: "authorization/commands[enable-level={level}][auth-name={list_name}]"}
     +history_size: history/size
+    +activation_character: activation-character
     +length: length
     +width: width
     +session_timeout_output: session-timeout/output

@@ -1,5 +1,12 @@
 $at: mpls/label
 label_protocol: protocol
++label_range_min: range/min
++label_range_max: range/max
++ldp_explicit_null: ../ldp/enable2/explicit-null
++ldp_router_id_interface_type: {}
++ldp_router_id_interface_id: ../ldp/enable2/router-id/interface/{ldp_router_id_interface_type:@interface}
++ldp_router_id_force: {$to: ../ldp/enable2/router-id/interface/force, $when: ldp_router_id_interface_id}
++traffic_eng_tunnels: ../traffic-eng/tunnels
 label_mode_all_vrfs_all_afs_per_vrf: mode/all-vrfs/protocol/all-afs/per-vrf
 label_mode_all_vrfs_all_afs_per_prefix: mode/all-vrfs/protocol/all-afs/per-prefix
 label_mode_all_vrfs_all_afs_per_ce: mode/all-vrfs/protocol/all-afs/per-ce

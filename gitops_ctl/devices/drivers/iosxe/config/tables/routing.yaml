@@ -97,7 +97,10 @@ $blocks:
     ttl_security_hops: ttl-security/hops
   - &bgp_activation
     activate: {$to: activate, $default: true}
-    send_community: send-community/send-community-where
+    # A device can show `send-community` without its default word.
+    send_community: &send_community
+      - send-community/send-community-where
+      - {$to: send-community, $value: true, $when: .=standard, $read: empty}
   - &bgp_policy
     <<: *bgp_activation
     route_reflector_client: route-reflector-client
@@ -442,7 +445,7 @@ bgp:
     <<: [*bgp_session_options, *bgp_session]
   template_peer_policies:
     $list: template/peer-policy[name={name}]
-    send_community: send-community/send-community-where
+    send_community: *send_community
     route_reflector_client: route-reflector-client
     allowas_in_as_number: allowas-in/as-number
     as_override_split_horizon: as-override/split-horizon
@@ -489,7 +492,7 @@ bgp:
       +peer_groups:
         $list: ipv4-unicast/peer-group/neighbor[id={name}]
         <<: [*bgp_next_hop, *bgp_filters]
-        send_community: send-community/send-community-where
+        send_community: *send_community
         route_reflector_client: route-reflector-client
         soft_reconfiguration: soft-reconfiguration
       neighbors:
@@ -626,6 +629,12 @@ ospf_processes:
     $list: router/router-ospf/ospf/process-id-vrf[id={id}][vrf={vrf}]
     <<: *ospf
     +capability_vrf_lite: capability/vrf-lite
+
+# The YANG model has no other settings of this older form of OSPFv3, not even the router ID.
++ipv6_ospf_processes:
+  $list: ipv6/router/ospf[id={id}]
+  graceful_restart: graceful-restart
+  redistribute_static: redistribute/static
 
 +ospfv3_processes:
   $list: router/ospfv3[id={process_id}]

@@ -10,6 +10,7 @@ compress_config: compress-config
 sequence_numbers: sequence-numbers
 call_home: call-home
 +internal: internal
++config: config
 +unsupported_transceiver: unsupported-transceiver
 +tcp_small_servers: tcp-small-servers
 +udp_small_servers: udp-small-servers

@@ -27,6 +27,9 @@ control_plane_service_policy_input: control-plane/service-policy/input
 +exec_aliases:
   $list: alias/exec[alias-name={name}]
   command: new-alias-name
++configure_aliases:
+  $list: alias/configure[alias-name={name}]
+  command: new-alias-name
 platform:
   $at: platform
   punt_keepalive_disable_kernel_core: punt-keepalive/disable-kernel-core
@@ -291,6 +294,11 @@ igmp_snooping_querier: ip/igmp/snooping-entry/snooping/querier-conf/querier
 igmp_snooping_querier_version: ip/igmp/snooping-entry/snooping/querier-entry/version
 igmp_snooping_querier_max_response_time: ip/igmp/snooping-entry/snooping/querier-entry/max-response-time
 igmp_snooping_querier_timer_expiry: ip/igmp/snooping-entry/snooping/querier-entry/timer/expiry
++igmp_snooping_querier_address: ip/igmp/snooping-entry/snooping/querier-entry/address
++igmp_snooping_vlans:
+  $list: ip/igmp/snooping-entry/snooping/vlan/range[range={id}]
+  querier: querier
+  querier_address: querier/address
 ipv6_mld_snooping: ipv6/mld/snooping-conf/snooping
 ipv6_mld_snooping_querier: ipv6/mld/snooping-container/snooping/querier-conf/querier
 

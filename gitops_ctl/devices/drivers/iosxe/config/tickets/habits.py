@@ -220,7 +220,8 @@ DEFAULTS: Final = (
         "services that are off",
         "",
         r"no (?:ip (?:finger|identd|rcmd (?:rcp|rsh)-enable|gratuitous-arps|scp server enable)|ipv6 cef|mls qos"
-        r"|service (?:finger|config|(?:tcp|udp)-small-servers)|boot network|vstack)",
+        r"|service (?:finger|config|(?:tcp|udp)-small-servers)|boot network|vstack"
+        r"|service timestamps (?:debug|log)(?: uptime)?|license smart enable)",
         "no ip finger",
     ),
     ModeRule(

@@ -101,9 +101,9 @@ def _check_port_priority(settings: JsonObject, pointer: str) -> Iterator[ObjectD
     if rest := priority % _PORT_PRIORITY_STEP:
         problem = f"{priority} is no multiple of {_PORT_PRIORITY_STEP}"
         yield _report(f"{pointer}/port_priority", problem, f"write {priority - rest}")
-    if "vlans" in settings:
-        for place, vlan in _list_items(settings, "vlans", pointer):
-            yield from _check_port_priority(vlan, place)
+    for key in sorted(settings.keys() & {"vlans", "mst_instances"}):
+        for place, item in _list_items(settings, key, pointer):
+            yield from _check_port_priority(item, place)
 
 
 def _check_secondaries(ipv4: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:
