@@ -33,7 +33,7 @@ def _convert_hsrp(node: Node, _interface: Fields) -> Fields:
 def _convert_hsrp_ip(node: Node, group: Fields) -> Fields:
     """Drop the flag for `standby N ip` if it only says whether the group has an address."""
     has_address = bool(_get_value(group, "ip_address") or _get_value(group, "ip_secondary_addresses"))
-    return {} if node.value is has_address else {"ip": node}
+    return {} if str(node.value).lower() == str(has_address).lower() else {"ip": node}
 
 
 def _convert_vrrp_address(node: Node, group: Fields) -> Fields:
