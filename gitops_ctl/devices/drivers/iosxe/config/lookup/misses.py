@@ -50,7 +50,7 @@ _WITH_ADVICE: Final = {
     r"(?:radius|tacacs)-server host": "use the newer `radius server NAME` or `tacacs server NAME`",
     r"server [0-9.]+$": "define the server with `radius server NAME` or `tacacs server NAME`, and write `server name NAME`",
     r"crypto pki certificate chain": "the switch stores its certificates when it enrolls; leave the block out",
-    r"login$|no spanning-tree vlan \S+$": "the YANG model lacks it; send it with a CLI template",
+    r"login$|no (?:spanning-tree|ip igmp snooping) vlan \S+$": "the YANG model lacks it; send it with a CLI template",
 }
 """Common commands that have no key for a reason."""
 _STAYS_ON: Final = re.compile(r"no errdisable detect cause (?!loopdetect|security-violation)")
