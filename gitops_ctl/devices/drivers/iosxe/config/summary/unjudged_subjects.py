@@ -85,7 +85,7 @@ SUBJECTS: Final = (
     Subject(
         "IPv6 and its access lists",
         "routing.ipv6_static_routes routing.ipv6_eigrp_processes routing.ospfv3_processes system.ipv6_unicast_routing "
-        "ipv6_dhcp_pools interface.ipv6 interface.ospfv3",
+        "routing.ipv6_ospf_processes ipv6_dhcp_pools interface.ipv6 interface.ospfv3",
         "ipv6 route 2001:db8::/32 2001:db8::1",
     ),
     Subject("VRFs and their route targets", "vrfs ip_vrfs", "vrf definition RED; rd 64500:1"),
