@@ -113,6 +113,9 @@ nat.pools.end_address: {.start_address: 192.0.2.1}
 nat.\w+.reversible: {.route_map: sample}
 pim.*bsr_candidate_(priority|accept_rp_candidate): {.bsr_candidate_mask: 10, .bsr_candidate_priority: 10}
 
+mpls.label_range_max: {.label_range_min: 16}
+mpls.ldp_router_id_force: {.ldp_router_id_interface_type: Loopback, .ldp_router_id_interface_id: 1}
+
 policy.class_maps.*: {policy.class_maps.prematch: match-all}
 policy.policy_maps.classes.(action|log|parameter_map): {.type: inspect, ..type: inspect}
 policy.policy_maps.classes.log: {.action: drop}
