@@ -333,7 +333,10 @@ class _Walk:
         step = Step(line, places[0], spelling, search)
         # `interface fe0/1` is a mistyped parent, although a service template has such a command.
         elsewhere = [] if re.match("int", text, re.IGNORECASE) else self._console.search(text, None)[1].readings
-        if elsewhere and (parents := elsewhere[0].line[:-1]):
+        if elsewhere and places[0] and places[0][0].startswith("ipv6 router ospf "):
+            step.problem = "the YANG model lacks it in this mode; send it with a CLI template, or use `router ospfv3`"
+            step.result = LookupResult.NO_KEY
+        elif elsewhere and (parents := elsewhere[0].line[:-1]):
             step.problem = f"it has no key in this mode, only below a line such as `{parents[-1]}`"
         self._add_unread(step)
         if self._modes:

@@ -104,7 +104,9 @@ def test_send_community_without_a_word_is_imported_as_standard():
     )
 
 
-@pytest.mark.parametrize("lines", ["xconnect logging redundancy", "ip dhcp pool P; reserved-only"])
+@pytest.mark.parametrize(
+    "lines", ["xconnect logging redundancy", "ip dhcp pool P; reserved-only", "ipv6 router ospf 1; router-id 192.0.2.1"]
+)
 def test_a_command_that_the_data_lacks_has_no_key(lines):
     lookup = look_up_commands(lines.replace(";", "\n"))
     assert lookup.lines[-1].result is LookupResult.NO_KEY
