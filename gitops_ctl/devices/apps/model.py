@@ -157,6 +157,7 @@ class AppWorkload:
         spec: an AppProblem if the device must not run the Pod.
         failure: why the Pod was given up. It fails once its application is removed.
         is_ending: the application is to be removed.
+        is_unsaved: its last edit was not saved, and the device has not been saved since.
         may_have_saved_change: a save for it may have kept a change by hand.
         network: as the device has it configured; None until that is read.
     """
@@ -169,6 +170,7 @@ class AppWorkload:
     is_ending: bool = True
     was_ready: bool = False
     may_have_saved_change: bool = False
+    is_unsaved: bool = False
     restarts: int = 0
     timeout_s: int = STEP_TIMEOUT_S
     network: AppNetwork | None = None

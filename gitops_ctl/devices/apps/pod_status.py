@@ -26,6 +26,8 @@ APP_FAILED: Final = "cisco.vk/AppFailed"
 """Pod condition that says why the Pod was given up."""
 MAYBE_SAVED: Final = "cisco.vk/MaybeSaved"
 """Pod condition that says that a save for the Pod may have kept a change by hand."""
+UNSAVED: Final = "cisco.vk/Unsaved"
+"""Pod condition that asks for a save by hand."""
 _ENDED: Final = ("Succeeded", "Failed")
 TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
 _MAX_TIMEOUT_S: Final = 1800
@@ -68,6 +70,7 @@ def read_workload(pod: JsonObject, spec: AppSpec | AppProblem | None) -> AppWork
         failure=AppProblem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
         is_ending=bool(failed or is_terminating(pod)) or get_str(status, "phase") in _ENDED,
         was_ready=is_true(status, "Ready"),
+        is_unsaved=is_true(status, UNSAVED),
         restarts=get_int(_get_container_status(pod), "restartCount"),
         timeout_s=parse_timeout(pod) or STEP_TIMEOUT_S,
     )
@@ -125,6 +128,13 @@ def _build_conditions(
         conditions.pop(APP_STEP, None)
     if workload.network:
         put(APP_NETWORK, "True", *workload.network.to_condition())
+    if workload.is_unsaved:
+        message = (
+            "a reload may undo this Pod's edit of the configuration; check the device, and run `write memory` on it"
+        )
+        put(UNSAVED, "True", message=message)
+    else:
+        conditions.pop(UNSAVED, None)
     if workload.may_have_saved_change:
         message = "a change by hand from the moment of the save may have been saved; check the startup configuration"
         put(MAYBE_SAVED, "True", message=message, at=now)

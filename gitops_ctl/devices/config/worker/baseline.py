@@ -54,10 +54,15 @@ class Baseline(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class BaselineFiles:
-    """Stores the baseline of each device on the worker's volume. A lost one costs a `write memory` at most."""
+    """Stores the baseline of each device on the worker's volume. A lost one costs a `write memory` at most.
+
+    Attributes:
+        without_difference: the devices whose file is known not to explain their flag, so that it need not be read.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
+        self.without_difference: set[str] = set()
 
     def has(self, device: str) -> bool:
         return (self._directory / device).exists()
@@ -69,6 +74,7 @@ class BaselineFiles:
                     path.unlink(missing_ok=True)
 
     def write(self, device: str, baseline: Baseline, *, chassis: str, key: bytes) -> None:
+        self.without_difference.discard(device)
         with log_and_suppress(OSError, action="store the baseline", device=device):
             data = msgspec.msgpack.encode(baseline)
             write_sealed(self._directory / device, data, key=_derive_key(key), owner=chassis)

@@ -6,7 +6,7 @@ from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
 from gitops_ctl.devices.yang.plan.differences import DifferingNode
 from gitops_ctl.devices.yang.plan.overlay import find_node, is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
-from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes, digest_text
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
 from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, find_descendant, has_secret
@@ -39,29 +39,19 @@ def select_own(
     running: ConfigNode,
     baseline: Baseline,
     dialect: Dialect,
-    *,
-    key: bytes = b"",
 ) -> set[NodePath]:
-    """Return the `changed` nodes that are our value or follow from it. `nodes` are `running`, digested with `key`."""
+    """Return the `changed` nodes that are our value or follow from it. `nodes` are the digests of `running`."""
     write = baseline.write or OwnWrite()
     removed = {path for path, value in write.values.items() if value is None}
-    written_values = set(write.values.values())
 
     def is_sent(path: NodePath) -> bool:
         if path not in nodes:
             return is_below(path, removed)
         return nodes[path] == write.values.get(path) or path in write.secrets
 
-    def is_named_entry(path: NodePath) -> bool:
-        """`switchport access vlan 50` creates VLAN 50. A setting in the new entry is judged by itself."""
-        keys = path[-1][1:]
-        is_new = path in nodes and path not in (baseline.nodes or ())
-        return is_new and bool(keys) and written_values.issuperset(digest_text(text, key) for text in keys)
-
     def is_caused(path: NodePath) -> bool:
-        if path in baseline.foreign:  # it is older than the write, but the device may still have learned it
-            return dialect.is_side_effect(path, (), running)
-        return is_named_entry(path) or dialect.is_side_effect(path, write.values, running)
+        # What is older than the write does not follow from it, but the device may still have learned it.
+        return dialect.is_side_effect(path, () if path in baseline.foreign else write.values, running)
 
     return {path for path in changed if is_sent(path) or is_caused(path)}
 
@@ -84,8 +74,14 @@ def select_second_nodes(
             )
             return has_lost_more and path not in baseline.foreign
 
+        # A node that is older than the write repeats only a change that is older too.
+        causes = set(accepted) & baseline.foreign if path in baseline.foreign else accepted
+        beside = {other[len(path) - 1] for other in causes if other[: len(path) - 1] == path[:-1] != other}
+        known = [DifferingNode((child,)) for node_id, child in parent.children.items() if node_id in beside]
+
         second = DifferingNode((node,))
-        known = DifferingNode((parent,))
-        return second.values <= known.values if second.values else second.names <= known.names
+        if second.values:
+            return second.values <= {word for first in known for word in first.values}
+        return second.names <= {name for first in known for name in first.names}
 
     return {path for path in changed if path[-1][0].startswith("{") and path[:-1] in parents and is_repeat(path)}

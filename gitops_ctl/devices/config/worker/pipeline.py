@@ -20,6 +20,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import describe_unusable_driver
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
+from gitops_ctl.devices.config.unsaved import is_save_due
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.claims import may_need_claims, prepare_claims
 from gitops_ctl.devices.config.worker.comparison_report import CheckResult, ComparisonReporter
@@ -361,7 +362,7 @@ class ConfigPipeline:
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
         last = next(iter(store.status.history), None)
         is_waiting = is_held(store.status, store.generation) and last is not None and last.result == "Applied"
-        is_due = store.status.unsaved and store.spec.write_startup and not self._worker.read_only
+        is_due = is_save_due(store.status, write_startup=store.spec.write_startup) and not self._worker.read_only
         if not (is_due and (is_undone or is_waiting)) or await store.fetch_hold():
             return
 

@@ -100,10 +100,11 @@ class SaveGuard:
         changes_login = self._changes_login(comparison, trigger)
         if not (self.has_startup and self._store.spec.write_startup):
             self._set_status(unsaved=())
-        elif self._is_read_due() or changes_login:
+        else:
             # The read under the lock decides, so a failure here need not stop a comparison.
             with self._store.suppress(ConfigBlocked, action="look for unsaved changes"):
-                await self._read_device(is_written=bool(comparison.changes))
+                if changes_login or self._is_read_due() or await self._is_saved_since_difference():
+                    await self._read_device(is_written=bool(comparison.changes))
 
         text = describe_unsaved(self._store.status)
         if not (text and plan.saves_startup):
@@ -117,26 +118,40 @@ class SaveGuard:
         return plan.model_copy(update={"notes": notes, "saves_startup": None})
 
     def _is_read_due(self) -> bool:
-        """A device tells nobody that it was saved, so it is asked for as long as something holds the save."""
+        """A device tells nobody that it was saved, so it is asked for as long as a save is due or held."""
         is_changed = self._recorder is not None and self._recorder.has_unjudged_change(self._name, self._store.key.name)
-        is_held = bool(describe_unsaved(self._store.status))
+        is_held = bool(self._store.status.unsaved or describe_unsaved(self._store.status))
         return is_changed or is_held or not self.device.deps.baselines.has(self._name)
+
+    async def _is_saved_since_difference(self) -> bool:
+        """A difference explains the flag only until the next save by hand, which would otherwise go unseen."""
+        without_difference = self.device.deps.baselines.without_difference
+        if self._name in without_difference:
+            return False
+
+        baseline = await self._load()
+        if baseline.has_flag and baseline.explains_flag:
+            return (await self._fetch_flag()).value.saved
+        without_difference.add(self._name)
+        return False
+
+    async def _fetch_flag(self) -> _Flag:
+        return await self.device.read_held(read_flag) or await self.device.read_state(read_flag)
 
     async def _read_device(self, *, is_written: bool) -> None:
         device = self.device
 
-        async def fetch_flag() -> _Flag:
-            return await device.read_held(read_flag) or await device.read_state(read_flag)
-
         # Only a save gives such a device a baseline again, so the small read is enough.
         baseline = await self._load()
-        if baseline.nodes is None and baseline.has_flag and not (await fetch_flag()).value.saved:
-            self._set_status(unsaved=(UNKNOWN_CHANGE,), lacks_flag=False)
-            return
+        if baseline.nodes is None and baseline.has_flag:
+            flag = await self._fetch_flag()
+            if flag.is_complete and not flag.value.saved:
+                self._set_status(unsaved=(UNKNOWN_CHANGE,), lacks_flag=False)
+                return
 
         # The flag comes second. In the other order, a trial between the two would become the baseline.
         whole = (await device.read(device.driver.select_all())).payload
-        await self._note_read(whole, await fetch_flag(), is_written=is_written)
+        await self._note_read(whole, await self._fetch_flag(), is_written=is_written)
 
     async def note_locked_read(self, session: ConfigSession, whole: Payload | None) -> None:
         """Judge all of running under the device's lock, before the edit."""
@@ -252,11 +267,12 @@ class SaveGuard:
         digest = self._digest(whole)
         has_flag = baseline.has_flag or flag.is_complete
         lacks_flag = flag.value.lacks_flag and not has_flag
-        is_taken_as_saved = lacks_flag and self._may_assume_saved(baseline)
+        is_requested = not flag.is_complete and self._store.is_save_requested  # also if the flag cannot be read
+        is_taken_as_saved = is_requested or (lacks_flag and self._may_assume_saved(baseline))
 
         if flag.value.saved or is_taken_as_saved:
             nodes = await self._digest_nodes(whole, digest, baseline)
-            await self._keep(Baseline(nodes=nodes, digest=digest, parser=self._parser, has_flag=has_flag))
+            await self._keep(Baseline(nodes=nodes, digest=digest, parser=self._parser, has_flag=flag.is_complete))
         elif baseline.nodes is None or (has_flag and digest == baseline.digest and not baseline.explains_flag):
             # Without the lock, a trial may have come between the read and the flag. The next read would show it.
             by_hand = self._store.status.by_hand
@@ -268,14 +284,14 @@ class SaveGuard:
 
         trials = await self._list_trials(whole, is_written=is_written)
         await self._keep(replace(await self._load(), write=None))
-        self._set_status(unsaved=trials if self._store.spec.write_startup else (), lacks_flag=lacks_flag)
+        self._set_status(unsaved=trials if self._store.spec.write_startup else (), lacks_flag=not flag.is_complete)
         if not trials and self._recorder is not None:
             self._recorder.note_judged(self._name, self._store.key.name)
 
     def _may_assume_saved(self, baseline: Baseline) -> bool:
         """A device without the flag could never be seen to be saved. Only its history makes a trial stand out."""
         if describe_unsaved(self._store.status):
-            return self._store.is_save_requested
+            return False
         return baseline.nodes is None or (self._recorder is None and not baseline.foreign)
 
     async def _list_trials(
@@ -301,7 +317,7 @@ class SaveGuard:
             typed = await asyncio.to_thread(select_typed, changed - baseline.foreign, write.cli, running, before)
             values = write.values | {path: nodes.get(path) for path in typed}
             baseline = replace(baseline, write=replace(write, values=values))
-        accepted = select_own(changed, nodes, running, baseline, self._profile.dialect, key=self._digest_key)
+        accepted = select_own(changed, nodes, running, baseline, self._profile.dialect)
 
         # What Git declares. That covers the device's own spelling of our values, which the ownership record has.
         declared = DeclaredPaths()

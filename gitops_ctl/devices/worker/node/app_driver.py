@@ -11,7 +11,9 @@ from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.outcome import CallAccepted, CallRejected
 from gitops_ctl.devices.apps.model import (
+    CONFIGURING,
     FILE_STEPS,
+    UNCONFIGURING,
     AppInventory,
     AppProblem,
     AppStep,
@@ -20,7 +22,7 @@ from gitops_ctl.devices.apps.model import (
     SaveResult,
     StepRecord,
 )
-from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning, AppWait, GiveUp, plan_app
+from gitops_ctl.devices.apps.plan import AppAction, AppRemoved, AppRunning, AppWait, GiveUp, plan_app
 from gitops_ctl.devices.apps.pod_status import build_pod_status
 from gitops_ctl.devices.drivers.operations import (
     APPS,
@@ -109,6 +111,7 @@ class AppRunner:
         previous = None
         while True:
             action = plan_app(workload, self.inventory, now=self._client.clock.wall())
+            workload = replace(workload, is_unsaved=self._is_left_unsaved(workload, action))
             if isinstance(action, GiveUp):
                 workload = replace(workload, failure=action.problem, is_ending=True)
             elif not isinstance(action, AppStep):
@@ -121,6 +124,11 @@ class AppRunner:
                 workload = await self._send(complete, action)
                 previous = action
                 self.inventory = await fetch_inventory(self._driver, self._session)
+
+    def _is_left_unsaved(self, workload: AppWorkload, action: AppAction) -> bool:
+        record = workload.record
+        is_edit = record is not None and record.step in CONFIGURING | UNCONFIGURING
+        return not self.inventory.is_saved and (workload.is_unsaved or (is_edit and action is not AppStep.SAVE))
 
     async def _settle(
         self, workload: AppWorkload, action: AppWait | AppRunning | AppRemoved

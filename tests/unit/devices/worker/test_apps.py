@@ -11,7 +11,7 @@ from gitops_ctl.api.names import ANNOTATION_NODE, ANNOTATION_RENAMED_FROM, NODE_
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.apps.model import NODE_LABEL
-from gitops_ctl.devices.apps.pod_status import MAYBE_SAVED
+from gitops_ctl.devices.apps.pod_status import MAYBE_SAVED, UNSAVED
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.devices.model.apps import APP_HOSTING, TAINT_KEY, get_app_name, is_device_clean
 from gitops_ctl.devices.worker.network import maintenance
@@ -249,7 +249,11 @@ def test_a_trial_between_the_edit_of_a_pod_and_its_save_is_not_saved(hosting):
         host.set(runningConfig=startup.replace("</hostname>", "-trial</hostname>"))
 
         await host.reach("Running")
-        assert host.switch.read()["startupConfig"] == startup
+        assert (host.switch.read()["startupConfig"], is_true(await host.status(), UNSAVED)) == (startup, True)
+
+        host.set(startupConfig=host.switch.read()["runningConfig"], unsavedApps=False)
+        await host.sleep(120)
+        assert get_condition(await host.status(), UNSAVED) is None
 
     hosting(scenario)
 

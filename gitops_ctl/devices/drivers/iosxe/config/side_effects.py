@@ -4,12 +4,15 @@ Each rule gets the path of a changed node, the nodes that the last write has cha
 """
 
 from collections.abc import Collection
+from functools import partial
 from typing import Final
 
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.tree import ConfigNode, find_descendant, has_secret
 
 _VLAN_ENTRY: Final = ("vlan", "vlan-list")
+_CREATED_BY: Final[dict[tuple[str, ...], str]] = {_VLAN_ENTRY: "vlan", ("interface", "Port-channel"): "channel-group"}
+"""By a list, the keyword of an interface that creates the entry that it names."""
 _ADDRESSES: Final = ((("ip",), ("address",)), (("ipv6",), ("address",)))
 _LAYER_2: Final = (("switchport-conf",), ("switchport",))
 _DROPPED_BY: Final[dict[NodePath, tuple[NodePath, ...]]] = {
@@ -29,6 +32,19 @@ def _is_learned_by_vtp(path: NodePath, _written: Collection[NodePath], running: 
     if mode is None:  # the default is server
         return ("domain",) in vtp.children
     return ("client",) in mode.children or (("server",) in mode.children and ("domain",) in vtp.children)
+
+
+def _is_created_for_interface(path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:
+    """`switchport access vlan 50` creates VLAN 50. A setting in the new entry is judged by itself."""
+    keyword = _CREATED_BY.get(_list_names(path))
+    if keyword is None or find_descendant(running, path) is None:
+        return False
+
+    causes = (cause for cause in written if cause[0] == ("interface",) and keyword in _list_names(cause))
+    return any(
+        node is not None and node.value.strip() == path[-1][1]
+        for node in map(partial(find_descendant, running), causes)
+    )
 
 
 def _is_default_vlan_name(path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:
@@ -81,6 +97,7 @@ def _list_names(path: NodePath) -> tuple[str, ...]:
 
 SIDE_EFFECTS: Final = (
     _is_learned_by_vtp,
+    _is_created_for_interface,
     _is_default_vlan_name,
     _is_dropped_from_interface,
     _is_copied_to_member,

@@ -160,9 +160,10 @@ def test_what_the_sync_makes_of_a_write_is_saved_with_it(tmp_path, lines, data, 
         pytest.param((PORT, "shutdown"), "interface GigabitEthernet 1/0/4 shutdown", marks=pytest.mark.quick),
         (("vlan 50", "name trial"), "vlan vlan-list 50 name"),
         (("vlan 51",), "vlan vlan-list 51"),
+        pytest.param(("interface Loopback50",), "interface Loopback 50", marks=pytest.mark.quick),
         (("snmp-server community Example-Community ro",), "snmp-server community-config [redacted]"),
     ],
-    ids=["written port", "created VLAN", "other VLAN", "secret key"],
+    ids=["written port", "created VLAN", "other VLAN", "same key", "secret key"],
 )
 def test_any_other_difference_after_the_write_holds_the_save_and_is_named(tmp_path, trial, name):
     async def scenario(rig):
@@ -245,6 +246,15 @@ def test_a_node_that_no_table_names_is_ours_only_if_it_repeats_our_value(second,
     running = parse_native(native(loopback))
     _entry, description, unnamed = digest_nodes(running)
     assert select_second_nodes({unnamed}, {description}, running, Baseline()) == ({unnamed} if is_ours else set())
+
+
+@pytest.mark.parametrize(("value", "is_older"), [("9000", False), ("core", True)], ids=["unchanged value", "old trial"])
+def test_a_node_that_no_table_names_is_a_trial_unless_it_repeats_a_change_of_its_own_age(value, is_older):
+    settings = f"<description>core</description><mtu>9000</mtu><old>{value}</old>"
+    running = parse_native(native(f"<interface><Loopback><name>4</name>{settings}</Loopback></interface>"))
+    _entry, description, *_, unnamed = digest_nodes(running)
+    baseline = Baseline(foreign=frozenset({unnamed} if is_older else ()))
+    assert select_second_nodes({unnamed}, {description}, running, baseline) == set()
 
 
 @pytest.mark.parametrize(("mode", "reason"), [("client", "InSync"), ("transparent", HELD)])
@@ -407,7 +417,7 @@ def test_without_the_flag_a_named_trial_stays_unsaved_after_a_lost_baseline(tmp_
     run_with_worker(tmp_path, scenario, history_sessions=1)
 
 
-def test_a_flag_that_cannot_be_read_lets_no_trial_be_saved(tmp_path, monkeypatch):
+def test_a_flag_that_cannot_be_read_holds_the_save_until_a_request(tmp_path, monkeypatch):
     async def refuse(request, **_options):
         await request
         return (), "the device is busy"
@@ -415,8 +425,12 @@ def test_a_flag_that_cannot_be_read_lets_no_trial_be_saved(tmp_path, monkeypatch
     async def scenario(rig):
         type_by_hand(rig, *TRIAL)
         await commit(rig, build_vlans(10))
+        status = await rig.wait_for_reason(HELD)
+        assert (status["byHand"]["lacksFlag"], list_saved(rig)) == (True, set())
+
+        type_by_hand(rig, "no vlan 99")
         await rig.request()
-        assert (await compare(rig), list_saved(rig)) == (HELD, set())
+        assert (await compare(rig), list_saved(rig)) == ("InSync", {10})
 
     monkeypatch.setattr("gitops_ctl.devices.drivers.iosxe.operational.queries.try_read", refuse)
     run_with_worker(tmp_path, scenario)
@@ -531,3 +545,20 @@ def test_the_baseline_goes_with_its_device(tmp_path, is_stopped):
         assert list((tmp_path / "baselines").iterdir()) == []
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_trial_that_was_taken_back_and_saved_explains_no_later_hidden_line(tmp_path):
+    async def scenario(rig):
+        await start(rig)
+        set_flag(rig, is_unsaved=True)  # a real flag stays set after a change is taken back
+        for line in ("vlan 99", "no vlan 99"):
+            type_by_hand(rig, line)
+            await compare(rig)
+        set_flag(rig, is_unsaved=False)
+        await compare(rig)
+
+        set_flag(rig, is_unsaved=True)
+        await commit(rig, build_vlans(10, 20))
+        assert (await compare(rig), list_saved(rig)) == (HELD, {10})
+
+    run_with_worker(tmp_path, scenario, history_sessions=1)
