@@ -37,7 +37,7 @@ from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretN
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import is_harmless_line, list_unread_removals
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import UnsendableEdit, find_unsendable
 from gitops_ctl.devices.drivers.iosxe.config.tickets.walk import walk_commands
-from gitops_ctl.devices.yang.data.changed_keys import select_changed
+from gitops_ctl.devices.yang.data.changed_keys import empty_same_lists, select_changed
 from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.devices.yang.tables.branches import select_affected
@@ -79,7 +79,8 @@ class SwitchChange:
 
     @cached_property
     def _changed_sections(self) -> bytes:
-        return msgspec.json.encode(select_changed(self.before.configuration if self.before else {}, self.after))
+        sections = select_changed(self.before.configuration if self.before else {}, self.after)
+        return msgspec.json.encode(empty_same_lists(*sections))
 
     @property
     def diff(self) -> DataDiff:

@@ -26,17 +26,19 @@ def list_last_sessions(before: RoutedNetwork, after: RoutedNetwork, differences:
     """
     old = _list_sessions(before)
     new = _list_sessions(after)
-    connected = _collect_connected(new)
+    has_provider = before.bgp is not None and before.bgp.has_provider
+    was_connected = _collect_connected(old, has_provider=has_provider)
+    connected = _collect_connected(new, has_provider=has_provider)
     kept = {(item.router.vrf, item.peer.remote_as) for item in new}
     for session, causes in differences.lost_sessions:
         router = session.router
         detail = ""
         if session.far is None and session.peer.gets_default and (router.vrf, session.peer.remote_as) not in kept:
             detail = f"with AS {session.peer.remote_as}"
-        elif router not in connected and router in _collect_connected(old):
-            detail = "that leads to a router which is not managed"
+        elif router not in connected and router in was_connected:
+            detail = f"towards the outside, that with {format_address(session.peer.address)}"
         elif not any(item.router == router for item in new) and session in old:
-            detail = "with a managed router"
+            detail = f"with {format_address(session.peer.address)}"
         if detail:
             doubt = "not all of its routes are known"
             found = Consequence(Level.UNKNOWN, Effect.BGP_LOST, router.device, causes=tuple(causes), detail=detail)
@@ -58,9 +60,10 @@ def _list_sessions(state: RoutedNetwork) -> list[Session]:
     return [item for item in state.sessions.values() if item.belief.evidence > Evidence.GUESSED]
 
 
-def _collect_connected(sessions: Sequence[Session]) -> Set[Router]:
+def _collect_connected(sessions: Sequence[Session], *, has_provider: bool) -> Set[Router]:
     """Return the routers from which sessions lead to a neighbor that is not managed, and does not depend on them."""
-    found = {item.router for item in sessions if item.far is None and not item.peer.gets_default}
+    outside = (item for item in sessions if item.far is None and not item.peer.gets_default)
+    found = {item.router for item in outside if not (has_provider and item.peer.is_internal)}
     while further := {item.router for item in sessions if item.far and item.far[0] in found} - found:
         found |= further
     return found
@@ -74,12 +77,14 @@ def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differ
     if not before.state.sessions:
         return None
     vrf = before.gateways[0].router.vrf
+    external = {item.peer.remote_as for item in before.state.sessions.values() if not item.peer.is_internal}
     addresses = list_outside_addresses(after)
     for address in [part.address + 1 for part in after.list_parts()] if addresses is None else addresses:
         old = _find_systems(before.state, vrf, address)
         new = _find_systems(after.state, vrf, address)
         weakened = [name for name, belief in old.items() if name not in new or new[name].evidence < belief.evidence]
-        if not weakened or (differences.lost_sessions and len(weakened) < len(old)) or not after.may_leave:
+        others = external.intersection(old).difference(weakened)
+        if not weakened or (differences.lost_sessions and others) or not after.may_leave:
             continue
 
         blamed = Cause(

@@ -1,22 +1,32 @@
 """Shows that an edit of BGP takes no known route from any router. Unlike the needs of hosts, that covers each prefix."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
+from typing import Final
 
 from msgspec.structs import replace
 
 from gitops_ctl.devices.consequences.change import NetworkChange
-from gitops_ctl.devices.consequences.routing.bgp_routes import BgpRoutes, Session, SessionKey
+from gitops_ctl.devices.consequences.routing.bgp_routes import PUBLIC_ROUTES, BgpRoutes, Session, SessionKey
 from gitops_ctl.devices.consequences.routing.bgp_sessions import route_network
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.hops import Evidence, PathEnd, Route
 from gitops_ctl.devices.consequences.routing.losses import MAX_LINKS, MAX_PREFIXES
-from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix
+from gitops_ctl.devices.consequences.routing.route_policies import check_policies
+from gitops_ctl.devices.consequences.routing.summary import CONNECTED, DEFAULT_ROUTE, STATIC, Prefix, parse_subnet
+
+_PRIVATE_ROUTES: Final = tuple(map(parse_subnet, ("10.1.0.0/16", "172.17.0.0/16", "192.168.1.0/24")))
+_PRIVATE_SYSTEMS: Final = (range(64512, 65535), range(4_200_000_000, 4_294_967_295))
+"""RFC 6996. Such a neighbor is another site or a WAN, and no provider of the Internet."""
 
 
 @lru_cache(maxsize=1)  # each edit of each switch asks
 def keeps_bgp_routes(change: NetworkChange) -> bool:
     """Return True if each router and each AS outside keeps its routes. Of two providers, one may go."""
+    versions = [(change.before.switches[name], change.after.switches[name]) for name in change.edited]
+    if all(replace(new, data=old.data) == old for old, new in versions):  # as with a route map that permits all
+        return True
+
     peers = [
         peer for switch in change.before.switches.values() for item in switch.forwarding.bgp for peer in item.peers
     ]
@@ -28,11 +38,54 @@ def keeps_bgp_routes(change: NetworkChange) -> bool:
         return False
 
     # A neighbor that should be up, and is not in the model, shows that the data lacks something.
-    if sum(peer.is_active and not peer.is_shut for peer in peers) > len(before.sessions):
+    for router, process in before.bgp.processes.items():
+        is_down = (
+            peer.is_active and not peer.is_shut and (router, peer.address) not in before.sessions
+            for peer in process.peers
+        )
+        if router.device in change.edited and any(is_down):
+            return False
+    if not _keeps_unknown_routes(before, after):
         return False
     return _keeps_outside(before.bgp, after.bgp) and all(
         _keeps_prefix(before, after, item) for item in before.tables.prefixes
     )
+
+
+def _keeps_unknown_routes(before: RoutedNetwork, after: RoutedNetwork) -> bool:
+    """Return False if a new filter may stop routes that no prefix of the model stands for."""
+    assert before.bgp is not None
+    assert after.bgp is not None
+    kept = [(old, after.sessions[key].peer) for key, old in before.sessions.items() if key in after.sessions]
+    is_filtered = any(not {*new.outbound} <= {*old.peer.outbound} for old, new in kept)
+    for router, process in before.bgp.processes.items():
+        renewed = after.bgp.processes.get(router)
+        is_dynamic = bool(process.redistributed.keys() - {CONNECTED, STATIC})
+        is_kept = renewed is not None and process.redistributed.items() <= renewed.redistributed.items()
+        if is_dynamic and router in before.tables.find_uncomputed() and (is_filtered or not is_kept):
+            return False
+
+    for old, new in kept:
+        if old.far is not None or old.peer.inbound == new.inbound:
+            continue
+        for example in _list_examples(before, old):
+            was_admitted = check_policies("", old.peer.inbound, example) is not None
+            if was_admitted and check_policies("", new.inbound, example) != "":
+                return False
+    return True
+
+
+def _list_examples(state: RoutedNetwork, session: Session) -> Iterator[Prefix]:
+    """Yield routes that a neighbor which is not managed may send beside the default route."""
+    entries = (entry for policy in session.peer.inbound for entry in policy.entries)
+    for rule in (rule for entry in entries for rules in entry.prefix_lists for rule in rules):
+        if rule.prefix != DEFAULT_ROUTE:
+            yield from (Prefix(rule.prefix.first, length) for length in range(rule.shortest, rule.longest + 1))
+    # A static default route shows that the neighbor is there for other routes.
+    if DEFAULT_ROUTE in state.tables.static_routes:
+        yield from (PUBLIC_ROUTES[-1], *_PRIVATE_ROUTES)
+    elif session.peer.remote_as.isdecimal() and any(int(session.peer.remote_as) in item for item in _PRIVATE_SYSTEMS):
+        yield from _PRIVATE_ROUTES
 
 
 def _keeps_outside(before: BgpRoutes, after: BgpRoutes) -> bool:

@@ -27,7 +27,7 @@ from gitops_ctl.devices.consequences.routing.summary import (
 from gitops_ctl.devices.model.routes import ObservedRoute
 
 INTERNAL_DISTANCE: Final = 200
-_PUBLIC_ROUTES: Final = (DEFAULT_ROUTE, parse_subnet("93.184.215.0/24"))
+PUBLIC_ROUTES: Final = (DEFAULT_ROUTE, parse_subnet("93.184.215.0/24"))
 """A provider sends the first, or a full table, for which the second stands."""
 
 SessionKey: TypeAlias = tuple[Router, int]
@@ -217,6 +217,12 @@ class BgpRoutes:
                 yield accepted
 
     @cached_property
+    def has_provider(self) -> bool:
+        """True if a session leads to another AS that is not managed, and does not depend on this network."""
+        peers = (item.peer for item in self.sessions.values() if item.far is None)
+        return any(not peer.is_internal and not peer.gets_default for peer in peers)
+
+    @cached_property
     def outside_offers(self) -> Mapping[Prefix, Sequence[_Path]]:
         """What the neighbors that are not managed announce, or may, and the inbound filters admit."""
         found = defaultdict(list)
@@ -243,11 +249,17 @@ class BgpRoutes:
 
         # A neighbor that takes its routes from this router is no way out.
         if not peer.gets_default and not peer.is_client:
+            # Beside a provider, an internal neighbor may be an inner router.
+            is_likely = not peer.is_internal or not self._sampled.has_provider
             usual = next(
-                (item for item in _PUBLIC_ROUTES if check_policies(device, peer.inbound, item) is not None), None
+                (item for item in PUBLIC_ROUTES if check_policies(device, peer.inbound, item) is not None), None
             )
-            for example in _PUBLIC_ROUTES:
-                yield DEFAULT_ROUTE, example, expected if example == usual else Belief(Evidence.GUESSED, doubt)
+            for example in PUBLIC_ROUTES:
+                yield (
+                    DEFAULT_ROUTE,
+                    example,
+                    expected if is_likely and example == usual else Belief(Evidence.GUESSED, doubt),
+                )
 
         entries = (entry for policy in peer.inbound for entry in policy.entries if entry.permits)
         for rule in (rule for entry in entries for rules in entry.prefix_lists for rule in rules):

@@ -15,6 +15,7 @@ from gitops_ctl.devices.consequences.filters.packets import (
 from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fault, Level
 from gitops_ctl.devices.consequences.routing.delivery import Exchange
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
+from gitops_ctl.devices.consequences.routing.hops import Evidence
 from gitops_ctl.devices.consequences.routing.host_needs import ANSWERING, WAY_OUT, HostNeeds, select_web
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, explain_denial
 from gitops_ctl.devices.consequences.routing.nat import find_outside_addresses, list_translations, rewrite
@@ -66,7 +67,7 @@ def judge_edges(before: HostNeeds, after: HostNeeds) -> Loss | None:
 
 def list_closed_borders(state: RoutedNetwork, edits: Iterable[ListEdit]) -> Iterator[Consequence]:
     """Yield the links to unmanaged routers whose list newly lets no TCP through. Who is behind those is not known."""
-    for place, is_inbound, denied, passing in edits:
+    for place, is_inbound, denied, passing, _ in edits:
         applied = place.inbound if is_inbound else place.outbound
         neighbors = {item for item in state.borders.attachments if item.router == place.router}
         if applied is None or place not in neighbors or len(neighbors) < 2:
@@ -106,8 +107,8 @@ def _find_exits(hosts: HostNeeds, kept: HostNeeds) -> Mapping[_Key, _Exit]:
         for hop in trip.list_hops():
             if hop.entry:
                 entries[hop.router].append(hop.entry.interface)
-        for router, hop, *_ in trip.arrivals:
-            if router is None:
+        for router, hop, _, _, evidence in trip.arrivals:
+            if router is None or evidence is Evidence.GUESSED:
                 continue
             switch = hosts.state.network.switches[router.device]
             leased = (item for item in switch.interfaces if item.is_leased and not item.is_shut)

@@ -240,6 +240,10 @@ class HostNeeds:
 
     def follow_way_out(self, target: Target) -> Outcome:
         """Follow a route out. What the gateway's own lists take is their purpose, as long as they admit anything."""
+        if target != WAY_OUT:
+            requests = self.passage[1] & _BEGINNING & build_packets(destination=((target.address, target.address),))
+            return self._send_out(target, requests or select_web(self.subnet, target))
+
         # If no list on the way stops the web, that stands for all traffic, and costs much less.
         if self._web and (outcome := self._send_out(target, self._web)).is_whole:
             return outcome

@@ -21,7 +21,7 @@ from gitops_ctl.devices.consequences.routing.segments import (
     Segment,
     is_router,
 )
-from gitops_ctl.devices.consequences.routing.summary import Prefix, format_address, parse_address
+from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix, format_address, parse_address
 from gitops_ctl.devices.consequences.routing.verdicts import Loss
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, has_vlan
 
@@ -214,16 +214,26 @@ def _attach(state: RoutedNetwork, gateways: Sequence[Gateway]) -> dict[Attachmen
             found[attachment] = gateway
     for gateway in list_uncabled_gateways(state.network):
         attachment = state.segments.attachments.get((gateway.device, gateway.interface.name))
-        if attachment and (gateway.serves_dhcp or not _faces_router(state, attachment)):
+        if attachment and not _is_uplink(state, attachment, gateway):
             found[attachment] = gateway
     return found
+
+
+def _is_uplink(state: RoutedNetwork, own: Attachment, gateway: Gateway) -> bool:
+    """Return True for a routed port to a router, whatever its mask. A route to some subnets may lead to one among hosts."""
+    if gateway.serves_dhcp:
+        return False
+    forwarding = state.network.switches[own.device].forwarding
+    hops = [item.next_hop for item in forwarding.static_routes if item.prefix == DEFAULT_ROUTE or gateway.is_guessed]
+    hops += (peer.address for process in forwarding.bgp for peer in process.peers)
+    return any(map(own.has_subnet_of, hops)) or _has_router(state, own)
 
 
 def _group(state: RoutedNetwork, gateways: Mapping[Attachment, Gateway]) -> Iterator[list[Attachment]]:
     """Yield the gateways that serve the same hosts."""
     seen: set[Attachment] = set()
     for first in gateways:
-        if first not in seen and not _is_transit(state, first):
+        if first not in seen and (gateways[first].serves_dhcp or not _is_transit(state, first)):
             group = [item for item in (first, *state.segments.find_peers(first)) if item in gateways]
             seen.update(group)
             yield group
@@ -234,12 +244,12 @@ def _is_transit(state: RoutedNetwork, gateway: Attachment) -> bool:
     length = gateway.subnets[0].length
     if length < TRANSIT_LENGTH or gateway.interface.helpers:
         return False
-    return length >= POINT_TO_POINT_LENGTH or _faces_router(state, gateway)
+    return length >= POINT_TO_POINT_LENGTH or state.borders.has_next_hop(gateway) or _has_router(state, gateway)
 
 
-def _faces_router(state: RoutedNetwork, own: Attachment) -> bool:
-    """Return True if an interface has a router in its subnet, apart from its partner in HSRP or VRRP."""
-    if own.features.translates or state.borders.has_next_hop(own):
+def _has_router(state: RoutedNetwork, own: Attachment) -> bool:
+    """Return True if an interface translates, or has a managed router in its subnet apart from its partner in HSRP or VRRP."""
+    if own.features.translates:
         return True
     return any(
         not own.interface.virtual or item.interface.virtual != own.interface.virtual

@@ -6,17 +6,19 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
+from gitops_ctl.devices.consequences.filters.model import ALL_ADDRESSES
 from gitops_ctl.devices.consequences.filters.packets import ALL_PACKETS, PacketSet, build_packets
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.forwarding import HOST_LENGTH, RoutedNetwork, Target
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT, HostNeeds
 from gitops_ctl.devices.consequences.routing.lists import apply_filter, select_certain
+from gitops_ctl.devices.consequences.routing.nat import rewrite
 from gitops_ctl.devices.consequences.routing.segments import Attachment
 from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, NULL_INTERFACE, Prefix
 from gitops_ctl.devices.consequences.switch import Switch
 
 _MAX_WAYS_OUT: Final = 8
-"""Beside the default route, so many routes to unmanaged routers are followed."""
+"""Without a default route, so many routes to unmanaged routers stand for the way out."""
 
 
 class ListEdit(NamedTuple):
@@ -26,6 +28,7 @@ class ListEdit(NamedTuple):
     is_inbound: bool
     denied: PacketSet
     passing: PacketSet
+    is_transit: bool
 
 
 class Scope:
@@ -59,13 +62,11 @@ class Scope:
         own = ((after.subnet.first, after.subnet.last),)
         traffic = build_packets(source=own) | build_packets(destination=own)
         for edit in self.list_edits:
-            is_on_way = self._is_transit(self._after, edit.place) or any(
-                edit.place.has_subnet_of(item.address) for item in servers
-            )
+            is_on_way = edit.is_transit or any(edit.place.has_subnet_of(item.address) for item in servers)
             if is_on_way and (edit.place.features.translates or edit.denied & traffic):
                 return False
 
-        if any(map(self._reroutes, (WAY_OUT, *self.ways_out, *servers))):
+        if any(map(self._reroutes, (WAY_OUT, *self.edited_exits, *servers))):
             return False
         parts = zip(before.list_parts(), after.list_parts(), strict=True)
         return all(_describe_paths(self._before, old) == _describe_paths(self._after, new) for old, new in parts)
@@ -82,12 +83,16 @@ class Scope:
                     continue
                 passing = select_certain(second)
                 if denied := (apply_filter(first, ALL_PACKETS).passing if first else ALL_PACKETS) - passing:
-                    edits.append(ListEdit(new, is_inbound, denied, passing))
+                    edits.append(ListEdit(new, is_inbound, denied, passing, self._is_transit(self._after, new)))
         return edits
 
-    @cached_property
+    @property
     def ways_out(self) -> Sequence[Target]:
-        """An address behind each of the widest routes that led to a router which is not managed, but the default one."""
+        return self._exits[:_MAX_WAYS_OUT]
+
+    @cached_property
+    def _exits(self) -> Sequence[Target]:
+        """An address behind each route that led to a router which is not managed, but the default one; the widest first."""
         state = self._before
         prefixes = [
             prefix
@@ -98,7 +103,7 @@ class Scope:
         if state.bgp:
             prefixes += sorted(state.bgp.outside_offers.keys() - {DEFAULT_ROUTE, *prefixes})
         targets = (state.locate(prefix.last) for prefix in sorted(prefixes, key=lambda item: item.length))
-        return [target for target in targets if not target.is_inside][:_MAX_WAYS_OUT]
+        return [target for target in targets if not target.is_inside]
 
     @property
     def concerns_edges(self) -> bool:
@@ -110,10 +115,21 @@ class Scope:
         switches = self._after.network.switches
         return any(item.is_leased for name in self._after.segments.devices for item in switches[name].interfaces)
 
-    def concerns_exit(self, target: Target) -> bool:
-        """Return True if the routes to one of the `ways_out` change, or a list on the way denies more."""
-        is_filtered = any(self._is_transit(self._after, edit.place) for edit in self.list_edits)
-        return is_filtered or (self.concerns_server(target.address) and self._reroutes(target))
+    @cached_property
+    def edited_exits(self) -> Sequence[Target]:
+        """Those of the routes out that the change touches. Of several that it treats alike, one stands for all."""
+        alike: dict[object, Target] = {}
+        for target in self._exits:
+            address = ((target.address, target.address),)
+            own = (build_packets(destination=address), build_packets(source=address))
+            edits = (item for item in self.list_edits if item.is_transit)
+            denied = [
+                rewrite(item.denied & side, ALL_ADDRESSES, is_reply=side is own[0]) for item in edits for side in own
+            ]
+            if any(denied) or (self.concerns_server(target.address) and self._reroutes(target)):
+                paths = (tuple(_describe_paths(state, target)) for state in (self._before, self._after))
+                alike.setdefault((*denied, *paths), target)
+        return list(alike.values())
 
     def _reroutes(self, target: Target) -> bool:
         if target not in self._is_rerouted:

@@ -97,15 +97,20 @@ def _list_filtered_pairs(subnets: Sequence[HostSubnet], edit: ListEdit) -> Itera
         hops = (hop for router in paths.select_reached(routers) for hop in paths.choose(router).hops)
         return any((hop.entry if edit.is_inbound else hop.out) is edit.place for hop in hops)
 
-    for index, sender in enumerate(subnets):
+    # The list of a gateway sees only the traffic of its own hosts, unless a route leads through their subnet.
+    behind = [index for index, item in enumerate(subnets) if edit.place in item.after.gateways]
+    everyone = range(len(subnets))
+    receivers = everyone if edit.is_inbound or edit.is_transit else behind
+    for index in behind if edit.is_inbound and not edit.is_transit else everyone:
+        sender = subnets[index]
         own = build_packets(source=((sender.after.subnet.first, sender.after.subnet.last),))
         if not (denied := _collect_destinations(edit.denied & own)):
             continue
         passing = [_collect_destinations(edit.passing & own & segments) for segments in _SEGMENTS]
         routers = _collect_routers(sender.after)
         is_first = edit.is_inbound and edit.place in sender.after.gateways
-        for other, receiver in enumerate(subnets):
-            subnet = receiver.after.subnet
+        for other in receivers:
+            subnet = subnets[other].after.subnet
             is_closed = _overlaps(denied, subnet) and not all(_overlaps(item, subnet) for item in passing)
             if is_closed and (is_first or is_on_path(routers, other)):
                 yield index, other

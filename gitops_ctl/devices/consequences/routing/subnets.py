@@ -27,7 +27,7 @@ _SETTLE_EXIT: Final = "keep a route to that router, or consent if the default ro
 
 
 def list_host_losses(subnets: HostSubnets, differences: Differences, scope: Scope) -> Iterator[Consequence]:
-    """Yield what the hosts of each subnet lose. A subnet that is held already gets no line for the others."""
+    """Yield what the hosts of each subnet lose. One that can no longer leave gets no line for the others."""
     yield from subnets.list_lost_gateways()
 
     free = []
@@ -35,7 +35,7 @@ def list_host_losses(subnets: HostSubnets, differences: Differences, scope: Scop
         findings = _select_worst(_SubnetJudge(subnet.before, subnet.after, differences, scope).list_findings())
         for finding in findings:
             yield from subnets.name_hosts(subnet, finding)
-        if not any(item.loss.needs_consent for item in findings):
+        if not any(item.loss.needs_consent and item.effect in _LEAVING for item in findings):
             free.append(subnet)
 
     for subnet, finding in list_parted_subnets(free, differences, scope):
@@ -176,7 +176,9 @@ class _SubnetJudge:
 
     def _judge_way_out(self) -> Finding | None:
         loss = self._judge_routes_out()
-        if loss is None or loss.level is not Level.OUTAGE:
+        # Where only routes change and that is held, a list on a guessed path is no cause.
+        is_explained = loss is not None and loss.needs_consent and not self._scope.list_edits
+        if not is_explained and (loss is None or loss.level is not Level.OUTAGE):
             loss = self._judge_web() or loss
         return Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out()) if loss else None
 
@@ -202,7 +204,7 @@ class _SubnetJudge:
 
     def _list_lost_exits(self) -> Iterator[Finding]:
         """Yield each further way out that is lost, such as that to other sites. The default route may not replace it."""
-        for target in filter(self._scope.concerns_exit, self._scope.ways_out):
+        for target in self._scope.edited_exits:
             before = self._before.follow_way_out(target)
             after = self._after.follow_way_out(target)
             loss = self._judge(Need({0: after}, partial(dict, {0: before}), is_named=False))

@@ -94,6 +94,7 @@ class RouteTables:
         self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, *outside.routes, DEFAULT_ROUTE}
         if bgp:
             self.prefixes.update(bgp.outside_offers)
+            self.prefixes.update(prefix for item in bgp.processes.values() for prefix, _ in item.networks)
             self.prefixes.update(prefix for item in bgp.processes.values() for prefix, _ in item.aggregates)
         self._lengths = sorted({prefix.length for prefix in self.prefixes}, reverse=True)
 
@@ -177,6 +178,12 @@ class RouteTables:
             for policies in lines:
                 doubt = check_policies(router.device, policies, prefix)
                 yield doubt if doubt is None else doubt or route.doubt
+
+        # A `network` may be for a route from a neighbor that is not managed.
+        if not routes.select(router) and not self.outside.is_managed(prefix):
+            for network, policies in process.networks:
+                if network == prefix and check_policies(router.device, policies, prefix) is not None:
+                    yield from (route.doubt for route in self.find_uncomputed().get(router, ()))
 
         if any(aggregate == prefix for aggregate, _ in process.aggregates):
             parts = (

@@ -207,3 +207,39 @@ def test_without_hosts_an_edit_is_cleared_if_each_prefix_stays(setup, ticket, is
         f"{NEIGHBOR} remote-as 64501; {setup}"
     )
     assert bool(name_held(campus.judge(f"edge: {ticket}"))) == is_held
+
+
+@pytest.mark.parametrize(
+    ("setup", "ticket", "is_held"),
+    [
+        (f"{BGP}; network 10.50.0.0 mask 255.255.0.0", f"{BGP}; no network 10.50.0.0 mask 255.255.0.0", True),
+        (
+            f"{BGP}; redistribute ospf 1",
+            filter_routes("permit 192.0.2.0/24 le 26; permit 198.0.0.0/8 le 32", "out"),
+            True,
+        ),
+        (
+            filter_routes("permit 172.16.0.0/12 le 24", "in"),
+            "no ip prefix-list P seq 5; ip prefix-list P seq 5 permit 172.16.0.0/12",
+            True,
+        ),
+        (f"{NEIGHBOR} remote-as 65001", filter_routes("permit 0.0.0.0/0", "in"), True),
+        (BGP, filter_routes("deny 10.0.0.0/8 le 32; permit 0.0.0.0/0 le 32", "in"), False),
+        (
+            f"{BGP}; neighbor 198.20.0.1 remote-as 1",
+            f"route-map IN permit 10; set local-preference 200; {NEIGHBOR} route-map IN in",
+            False,
+        ),
+        (
+            f"{BGP}; neighbor 198.19.0.1 remote-as 64500",
+            apply_list("deny tcp any any eq bgp; deny tcp any eq bgp any; permit ip any any", "te1/0/4"),
+            True,
+        ),
+    ],
+)
+def test_what_an_unmanaged_router_may_send_is_not_taken_for_granted(setup, ticket, is_held):
+    inner = f"{route_port('te1/0/5', '198.19.0.2')}; router ospf 1; network 198.19.0.0 0.0.0.3 area 0; exit"
+    campus = build_bgp().edit(
+        f"dist: {inner if 'remote-as 64500' not in setup else route_port('te1/0/5', '198.19.0.2')}; {setup}"
+    )
+    assert bool(name_held(campus.judge(f"dist: {ticket}"))) == is_held

@@ -52,7 +52,7 @@ OUTAGES = {
     "a list forgets DNS": (on_pair(apply_list(f"{BOOTP}; permit tcp any any")), {"dns-10"}),
     "a list forgets the answers of DNS": (
         on_pair(apply_list("permit tcp any any established", direction="out")),
-        {"dns-10"},
+        {"dns-10", "subnets-10"},
     ),
     "the pool loses its DNS servers": ("core: ip dhcp pool DESKS; no dns-server 192.0.2.68 192.0.2.69", {"dns-10"}),
     "the servers' list forgets TACACS+": (

@@ -186,3 +186,17 @@ def test_a_router_without_hosts_must_pass_the_answers_for_those_behind_it(entrie
         f"ip route 0.0.0.0 0.0.0.0 {PROVIDER}; ip route 192.0.2.0 255.255.255.0 198.18.0.2"
     )
     assert name_held(campus.judge(f"edge: {apply_list(entries, 'gi2')}")) == ({"edge:port-Gi2"} if is_held else set())
+
+
+def test_each_of_many_ways_out_is_compared():
+    routes = "; ".join(f"ip route 172.30.{n}.0 255.255.255.0 198.19.0.1" for n in range(12))
+    entries = "; ".join(f"permit ip any 172.30.{n}.0 0.0.0.255" for n in range(12))
+    campus = build_static().edit(
+        f"dist: {route_port('te1/0/5', '198.19.0.2')}; {routes}; {apply_list(entries, 'te1/0/5', 'out')}"
+    )
+    assert name_held(campus.judge("dist: ip access-list extended NEW; no 120")) >= TRANSLATED
+
+
+def test_a_route_to_one_of_its_hosts_makes_no_transit_subnet():
+    lan = f"{route_port('te1/0/5', '198.18.0.1', '255.255.255.0')}; ip route 172.30.0.0 255.255.0.0 198.18.0.254"
+    assert "dist:way-out-198.18.0.0/24" in name_held(build_static().edit(f"dist: {lan}").judge(f"dist: {NO_DEFAULT}"))

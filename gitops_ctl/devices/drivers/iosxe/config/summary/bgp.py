@@ -116,7 +116,7 @@ class BgpReader:
             yield RoutePolicy(f"filter list {name}", (PolicyEntry(is_uncomputed=True),))
 
     def _read_route_map(self, name: JsonValue) -> tuple[RoutePolicy, ...]:
-        """Return a route map, or nothing without a name. One that does not exist denies all routes."""
+        """Return a route map, or nothing if it has no name or permits all. One that does not exist denies all routes."""
         if name is None:
             return ()
         items = get_objects(_find(self._configuration, "route_maps", "name", name), "entries")
@@ -131,7 +131,11 @@ class BgpReader:
             )
             for item in sorted(items, key=lambda item: read_number(item.get("seq")))
         )
-        return (RoutePolicy(f"route map {name}", tuple(entries)),)
+        policy = RoutePolicy(f"route map {name}", tuple(entries))
+        is_open = PolicyEntry() in policy.entries and all(
+            item.permits and not item.is_uncomputed for item in policy.entries
+        )
+        return () if is_open else (policy,)
 
     def _read_prefix_list(self, name: JsonValue) -> tuple[PrefixRule, ...]:
         items = get_objects(_find(self._configuration, "prefix_lists", "name", name), "seqs")
