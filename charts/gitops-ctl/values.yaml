@@ -84,7 +84,7 @@ scheduling:
   workerNamespace: gpustack-system
   # Helm leaves an existing namespace alone. Set this to false if `helm template` must do so too.
   createNamespace: true
-  # Extra manager flags, without the leading dashes. See `gitops-ctl manager --help`.
+  # Extra manager flags, without the leading dashes. See `gitops-ctl manager --help-all`.
   options: {}
   #  reference-defaults: true
   #  require-drain-approval: true

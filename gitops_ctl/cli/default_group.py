@@ -20,7 +20,7 @@ class DefaultGroup(click.Group):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         if args:
-            is_short = args[0].startswith("-") and args[0] not in ("-h", "--help")
+            is_short = args[0].startswith("-") and args[0] not in ("-h", "--help", "--help-all")
         else:  # while the first word is completed, it may still become a subcommand
             is_short = self.runs_without_arguments and not ctx.resilient_parsing
         return super().parse_args(ctx, [self.default, *args] if is_short else args)

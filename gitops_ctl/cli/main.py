@@ -17,14 +17,8 @@ from click.shell_completion import CompletionItem
 
 from gitops_ctl import __version__
 from gitops_ctl.api.names import ENV_RENDER_PLUGINS
-from gitops_ctl.cli.output import (
-    echo,
-    report_error,
-    report_internal,
-    report_os_error,
-    report_usage,
-    show_whole_summaries,
-)
+from gitops_ctl.cli.help_options import build_help_all_option, is_all_asked, prepare_help
+from gitops_ctl.cli.output import report_error, report_internal, report_os_error, report_usage
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.system.gc_pause import pause_gc
@@ -32,7 +26,6 @@ from gitops_ctl.core.system.gc_pause import pause_gc
 PROGRAM = "gitops-ctl"
 EXIT_ERROR = 1
 EXIT_INTERRUPTED = 130
-_SHOWS_ALL = f"{__name__}.shows_all"
 
 # Import path (from this package) and summary of each command. Summaries are here so that `--help` imports no command.
 COMMANDS: Mapping[str, tuple[str, str]] = {
@@ -164,8 +157,7 @@ class LazyGroup(click.Group):
         module, _, attribute = COMMANDS[cmd_name][0].partition(":")
         command = getattr(_import_command_module(module), attribute)
         assert isinstance(command, click.Command)
-        if isinstance(command, click.Group):
-            show_whole_summaries(*command.commands.values())
+        prepare_help(command)
         return command
 
     def resolve_command(
@@ -177,7 +169,7 @@ class LazyGroup(click.Group):
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        sections = SECTIONS if ctx.meta.get(_SHOWS_ALL) else EVERYDAY
+        sections = SECTIONS if is_all_asked(ctx) else EVERYDAY
         width = max(len(name) for names in sections.values() for name in names)
         for title, names in sections.items():
             with formatter.section(title):
@@ -218,13 +210,6 @@ def _build_unknown_error(name: str) -> Refused:
     return Refused(message, code=ErrorCode.USAGE, hint="see `gitops-ctl --help-all`")
 
 
-def _show_all_commands(context: click.Context, _option: click.Parameter, is_given: bool) -> None:
-    if is_given and not context.resilient_parsing:
-        context.meta[_SHOWS_ALL] = True
-        echo(*context.get_help().splitlines())
-        context.exit()
-
-
 @click.group(cls=LazyGroup, name=PROGRAM, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name=PROGRAM)
 @click.option("--no-color", is_flag=True, help="Disable colored output, as NO_COLOR does.")
@@ -232,14 +217,6 @@ def _show_all_commands(context: click.Context, _option: click.Parameter, is_give
     "--render-plugins",
     type=click.Path(exists=True, file_okay=False, resolve_path=True),
     help=f"Directory of render plugins, also for `manager` and `up`. Default: {ENV_RENDER_PLUGINS}, or none.",
-)
-@click.option(
-    "--help-all",
-    is_flag=True,
-    is_eager=True,
-    expose_value=False,
-    callback=_show_all_commands,
-    help="List every command and exit.",
 )
 def cli(no_color: bool, render_plugins: str | None) -> None:
     """Configure switches, and the Kubernetes clusters next to them, from signed Git commits.
@@ -254,12 +231,19 @@ def cli(no_color: bool, render_plugins: str | None) -> None:
       gitops-ctl commit --enforce       # review and sign an edit of data/
       gitops-ctl follow                 # watch it reach each switch
 
-    No hardware at hand? `gitops-ctl lab` starts simulated switches.
+    \b
+    Once a forge is connected and `gitops-ctl nac resolve --staged` is your
+    pre-commit hook, a change needs only Git, the forge and kubectl.
+    To practice that without hardware:
+      gitops-ctl lab site  # a forge, the controller and simulated switches
     """  # noqa: D301 - click needs the backspace character
     if no_color:
         os.environ["NO_COLOR"] = "1"
     if render_plugins:
         os.environ[ENV_RENDER_PLUGINS] = render_plugins
+
+
+cli.params.append(build_help_all_option("List every command and exit."))
 
 
 def run(arguments: Sequence[str] | None = None) -> int:

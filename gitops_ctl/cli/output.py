@@ -308,9 +308,3 @@ def _format_line(cells: Sequence[str], widths: Sequence[int], limit: int | None)
     if limit is not None and len(text) > limit:
         return text[: max(0, limit - 1)] + _ELLIPSIS
     return text
-
-
-def show_whole_summaries(*commands: click.Command) -> None:
-    """Make a group's help wrap the first sentence of each command. Click cuts it off at the terminal's width."""
-    for command in commands:
-        command.short_help = command.get_short_help_str(limit=sys.maxsize)

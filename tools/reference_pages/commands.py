@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 import click
 
+from gitops_ctl.cli.help_page import render_help
 from gitops_ctl.cli.main import COMMANDS, SECTIONS, cli
 
 
@@ -15,6 +16,7 @@ def render_commands() -> dict[str, str]:
         "# Command line",
         "",
         "`gitops-ctl --help` lists the everyday commands, and `gitops-ctl --help-all` all of these.",
+        "A command's `--help` has its everyday options. Its `--help-all` has every option, as these pages do.",
         "",
         "Exit codes: 0 for success or no differences, 1 for an error, 2 for differences.",
         "",
@@ -30,7 +32,8 @@ def render_commands() -> dict[str, str]:
 
 def _help(command: click.Command, path: str) -> Iterator[str]:
     context = click.Context(command, info_name=path, terminal_width=100)
-    yield from (f"{'#' * path.count(' ')} {path}", "", "```text", command.get_help(context).rstrip(), "```", "")
+    text = render_help(context, is_whole=True)
+    yield from (f"{'#' * path.count(' ')} {path}", "", "```text", text, "```", "")
     if isinstance(command, click.Group):
         for name in command.list_commands(context):
             subcommand = command.get_command(context, name)

@@ -143,11 +143,7 @@ def explain_object(
 
     For an IOS XE command, it prints the YAML to write, or says that no key exists. That needs no cluster. Give a parent
     line as an argument of its own, or pass - to read a block from stdin. It exits with 1 if the data cannot express a line.
-
-    \b
-      gitops-ctl explain 'switchport port-security maximum 3'
-      gitops-ctl explain 'interface Vlan10' 'ip helper-address 192.0.2.5'
-    """  # noqa: D301
+    """
     if what == ("-",):
         return write_lookup(_look_up(read_ticket_text(what, errors="replace")), form=output)
     has_lines = any(" " in argument for argument in what)

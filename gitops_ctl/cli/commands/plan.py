@@ -6,6 +6,7 @@ from typing import Final
 import click
 
 from gitops_ctl.cli.default_group import DefaultGroup
+from gitops_ctl.cli.help_options import prepare_help
 from gitops_ctl.core.system.gc_pause import pause_gc
 
 _COMMANDS: Final = {
@@ -26,6 +27,7 @@ class _PlanGroup(DefaultGroup):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         with pause_gc():
             command: click.Command = resolve_name(_COMMANDS.get(cmd_name, _COMMANDS[self.default]))
+        prepare_help(command)
         return command
 
 
@@ -34,5 +36,5 @@ def plan() -> None:
     """Show what a commit would do before you make it.
 
     Without a command, this is `plan commit`: it shows what `gitops-ctl commit` would send to each device, and changes
-    nothing. The options of `plan commit` work too, as in `gitops-ctl plan --enforce`.
+    nothing. The options below are those of `plan commit`, whose help has the exit codes.
     """

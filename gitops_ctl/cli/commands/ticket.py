@@ -57,11 +57,7 @@ def ticket(
     Without any, they are read from --file or stdin. `gitops-ctl commit` then shows and signs the edit.
 
     If one line cannot be applied to one device, no file is edited. A password becomes an `!env` reference.
-
-    \b
-      gitops-ctl ticket access-1,access-2 'vlan 30' 'name cameras'
-      gitops-ctl ticket access -f change-42.txt
-    """  # noqa: D301
+    """
     commands = read_ticket(read_ticket_text(lines, file))
     data = ProjectData("", directory=Path.cwd(), project=project)
     edit = _create_planner(data, [name.strip() for name in targets.split(",")]).plan(commands)

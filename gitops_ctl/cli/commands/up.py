@@ -11,7 +11,6 @@ import click
 
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.setup.restart import restart_cluster_manager
-from gitops_ctl.cli.short_help import ShortHelpCommand
 from gitops_ctl.cli.system_options import (
     SystemFlags,
     override_options,
@@ -57,10 +56,7 @@ _directory = click.option(
 )
 
 
-@click.command(
-    cls=ShortHelpCommand,
-    everyday=("--foreground", "--forge", "--devices", "--history", "--notifications-file", "--reset", "--output"),
-)
+@click.command()
 @click.option(
     "--kubeconfig",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),

@@ -5,7 +5,7 @@ from typing import Final
 
 import click
 
-from gitops_ctl.cli.output import show_whole_summaries
+from gitops_ctl.cli.help_options import prepare_help
 
 SUBCOMMANDS: Final = (
     "adopt",
@@ -35,7 +35,7 @@ class NacGroup(click.Group):
             return None
         module = importlib.import_module(f"gitops_ctl.cli.nac.{cmd_name.replace('-', '_')}_command")
         command: click.Command = module.command
-        show_whole_summaries(command)
+        prepare_help(command)
         return command
 
 

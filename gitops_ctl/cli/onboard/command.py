@@ -21,7 +21,6 @@ from gitops_ctl.cli.onboard.setup import SetupRequest
 from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import OutputFormat, echo, output_option
 from gitops_ctl.cli.setup.options import git_options
-from gitops_ctl.cli.short_help import ShortHelpCommand
 from gitops_ctl.cli.tenant_options import GitAccess
 from gitops_ctl.devices.access.config_text.backups import read_backups
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
@@ -70,10 +69,7 @@ class _OnboardOptions:
     saves: bool | None
 
 
-@click.command(
-    cls=ShortHelpCommand,
-    everyday=("--csv", "--netbox", "--group", "--username", "--password-file", "--known-hosts", "--jump-host", "--yes"),
-)
+@click.command()
 @click.argument("devices", nargs=-1, metavar="[NAME=HOST[:PORT]... | NAME=URL]")
 @click.option(
     "--csv",

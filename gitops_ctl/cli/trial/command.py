@@ -56,16 +56,12 @@ def try_change(
     what a firewall announces. `example` names a small campus that comes with gitops-ctl.
 
     SWITCHES has names with commas; `global` stands for all. Each of LINES is one IOS command. Without any, they are
-    read from --file or stdin. Without a change, it checks the folder for mistakes between devices.
+    read from --file or stdin. --after takes the change from a second folder instead. Without a change, it checks the
+    folder for mistakes between devices.
 
     The exit code is 2 for all that the controller would hold, such as an outage or a lockout. Otherwise it is 1 for an
     error, if a backup or a sheet is too large or damaged, or if a backup is cut off and the change can disturb traffic.
-
-    \b
-      gitops-ctl try example dist-1 'interface Te1/0/2' 'switchport trunk allowed vlan 30'
-      gitops-ctl try ~/backups dist-1 -f ticket.txt
-      gitops-ctl try ~/backups --after ~/candidate
-    """  # noqa: D301
+    """
     if after and (switches or file):
         raise click.UsageError("give a switch with its commands, or --after, not both")
     if file and not switches:

@@ -16,7 +16,6 @@ from gitops_ctl.cli.option_groups import group_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, write_result
 from gitops_ctl.cli.review.command import sign_with
 from gitops_ctl.cli.session import open_cluster_session
-from gitops_ctl.cli.short_help import ShortHelpCommand
 from gitops_ctl.cli.upgrade.controls import cancel_upgrade, continue_upgrade, show_upgrades
 from gitops_ctl.cli.upgrade.options import UpgradeOptions, build_request
 from gitops_ctl.cli.upgrade.planning import UpgradeRequest, start_upgrade
@@ -41,10 +40,7 @@ class _StepOptions:
     key: Path | None
 
 
-@click.command(
-    cls=ShortHelpCommand,
-    everyday=("--group", "--canary", "--at", "--checksum", "--plan-only", "--approve", "--continue", "--cancel"),
-)
+@click.command()
 @click.argument("image", type=_FILE, required=False)
 @click.argument("devices", nargs=-1, metavar="[DEVICE]...")
 @click.option("--group", multiple=True, metavar="GROUP", help="Upgrade the switches of this group. Repeatable.")

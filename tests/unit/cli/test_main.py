@@ -187,7 +187,7 @@ def test_help_imports_no_command_and_nothing_slow() -> None:
     assert "up" in done.stdout
     assert [name for name in modules if name.split(".")[0] in HEAVY] == []
     ours = [name for name in modules if name.startswith("gitops_ctl.cli.")]
-    assert ours == ["gitops_ctl.cli.main", "gitops_ctl.cli.output"]
+    assert ours == ["gitops_ctl.cli.help_options", "gitops_ctl.cli.main", "gitops_ctl.cli.output"]
 
 
 def test_completing_a_command_imports_none() -> None:
@@ -197,7 +197,12 @@ def test_completing_a_command_imports_none() -> None:
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     assert "version\tPrint the version." in done.stdout.splitlines()
-    assert sorted(done.stderr.split()) == ["gitops_ctl.cli.complete", "gitops_ctl.cli.main", "gitops_ctl.cli.output"]
+    assert sorted(done.stderr.split()) == [
+        "gitops_ctl.cli.complete",
+        "gitops_ctl.cli.help_options",
+        "gitops_ctl.cli.main",
+        "gitops_ctl.cli.output",
+    ]
 
 
 @pytest.mark.slow
