@@ -4,6 +4,7 @@ import jsonschema_rs
 
 from gitops_ctl.devices.config.validation.raw_schema import build_raw_schema
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
+from gitops_ctl.documents.nac import inventory
 from gitops_ctl.documents.nac.iosxe_keys import IOSXE_KEYS
 from gitops_ctl.documents.nac.model import NacError, Node, Origin
 from gitops_ctl.documents.nac.templates import build_node
@@ -14,7 +15,7 @@ RESOLVER_KEYS = {"interface_groups[]", "interface_group_policy"}
 LEAVES = [
     leaf
     for leaf in read_leaves()
-    if not leaf.startswith("interfaces.ranges.")
+    if not leaf.startswith(("interfaces.ranges.", "iosxe."))
     and not (leaf.startswith("interfaces.") and leaf.rpartition(".")[2] in RESOLVER_KEYS)
 ]
 
@@ -72,3 +73,21 @@ def test_the_schema_for_editors_accepts_each_key_that_is_read():
     assert [
         leaf for leaf in read if not validator.is_valid({"iosxe": {"global": {"configuration": build_data(leaf)}}})
     ] == []
+
+
+def test_the_keys_around_the_configuration_are_known_unless_they_configure_nothing():
+    known = {
+        "iosxe.global": inventory._GLOBAL_KEYS,
+        "iosxe.devices": inventory._DEVICE_KEYS,
+        "iosxe.devices.cli_templates": inventory.CLI_KEYS,
+        "iosxe.device_groups": inventory._GROUP_KEYS,
+        "iosxe.interface_groups": inventory._INTERFACE_GROUP_KEYS,
+        "iosxe.templates": inventory._TEMPLATE_KEYS,
+    }
+    leaves = (leaf.replace("[]", "").rpartition(".") for leaf in read_leaves() if leaf.startswith("iosxe."))
+    assert {f"{path}.{key}" for path, _, key in leaves if key not in known[path]} == {
+        "iosxe.global.version",
+        "iosxe.devices.version",
+        "iosxe.device_groups.version",
+        "iosxe.interface_groups.variables",
+    }

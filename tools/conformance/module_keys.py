@@ -2,7 +2,8 @@
 
     python -m tools.conformance.module_keys MODULE/nac/schema.yaml
 
-Each line has the path of a mapping, and then its keys that hold values. `[]` marks a list.
+Each line has the path of a mapping, and then its keys that hold values. `[]` marks a list. The paths start below
+`configuration`, except those of the structure around it, which start with `iosxe`.
 """
 
 import re
@@ -23,6 +24,8 @@ def list_lines(definitions: Mapping[str, Mapping[str, str]], name: str, path: st
     values = []
     for key, rule in sorted(definitions[name].items()):
         step = f"{key}[]" if _LIST.match(rule) else key
+        if key == "configuration" and path.startswith("iosxe."):
+            continue
         if included := _INCLUDE.search(rule):
             yield from list_lines(definitions, included[1], f"{path}.{step}".lstrip("."))
         else:
@@ -39,4 +42,5 @@ def read_leaves() -> list[str]:
 
 if __name__ == "__main__":
     _, schema = yaml.safe_load_all(Path(sys.argv[1]).read_text())
-    KEYS_FILE.write_text("".join(f"{line}\n" for line in sorted(list_lines(schema, "device_configuration", ""))))
+    found = [*list_lines(schema, "device_configuration", ""), *list_lines(schema, "iosxe", "iosxe")]
+    KEYS_FILE.write_text("".join(f"{line}\n" for line in sorted(found)))

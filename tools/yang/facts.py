@@ -16,6 +16,7 @@ import yaml
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
 from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, FACTS_FILE, PLATFORMS, RELEASES
+from gitops_ctl.devices.drivers.iosxe.config.lookup.misses import MODEL_WORDS_FILE
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.yang.facts import OTHER_PLATFORM, NodeRecord, Target
 from gitops_ctl.devices.yang.schema import Converter, YangType
@@ -258,6 +259,14 @@ def build_facts(directory: Path) -> tuple[bytes, list[str]]:
     return collect_facts(FactsBuilder(load_releases(directory)), TABLES)
 
 
+def format_model_words(native: MergedNode) -> str:
+    """Return the names of the nodes directly below `native` and below a port. Most are the first word of a command."""
+    port = native.children["interface"].children["GigabitEthernet"]
+    return "".join(
+        f"{name}\n" for name in sorted({name.rpartition(":")[2] for name in (*native.children, *port.children)})
+    )
+
+
 def collect_facts(builder: FactsBuilder, tables: TableSet) -> tuple[bytes, list[str]]:
     """The same for the tables of any driver."""
     problems = []
@@ -277,8 +286,10 @@ def main() -> int:
     parser.add_argument("--check", action="store_true", help="fail if the file is out of date; write nothing")
     arguments = parser.parse_args()
     gc.disable()  # the trees are large, and live until the end
-    content, problems = build_facts(arguments.yang)
+    native = load_releases(arguments.yang)
+    content, problems = collect_facts(FactsBuilder(native), TABLES)
     if not arguments.check:
+        MODEL_WORDS_FILE.write_text(format_model_words(native))
         partial = FACTS_FILE.with_suffix(f".{os.getpid()}")
         partial.write_bytes(content)
         partial.replace(FACTS_FILE)

@@ -309,6 +309,7 @@ class DeviceResolver:
         blocks: dict[str, CliBlock] = {}
         for section, name, text in sorted(entries, key=lambda entry: self._read_order(entry[0])):
             if text.strip():
+                self._require_last_stage(section)
                 block = _check_cli(CliBlock(name, text, section.fields["content"].origin))
                 if self._rules.joins_cli_lines:
                     block = replace(block, content=" ".join(filter(None, map(str.strip, text.split("\n")))))
@@ -322,6 +323,15 @@ class DeviceResolver:
                 hint = "move it to templates with type: cli, and name it in the templates of the device"
                 raise NacError(f"module {self._inputs.version} ignores cli_templates", item.origin, hint=hint)
             yield read_section(item, CLI_KEYS, self._problems)
+
+    def _require_last_stage(self, template: Section) -> None:
+        stage = template.fields.get("stage") or self._inventory.template_defaults.fields.get("stage")
+        if stage is not None and stage.value != "post":
+            message = f"stage {stage.value[:60]!r} is not supported: CLI blocks are sent after the rest of the data"
+            hint = (
+                "write stage: post if nothing in the data needs these lines first; else set them on the device by hand"
+            )
+            raise NacError(message, stage.origin, hint=hint)
 
     def _read_order(self, template: Section) -> int:
         order = template.fields.get("order") or self._inventory.template_defaults.fields.get("order")

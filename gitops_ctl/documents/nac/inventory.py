@@ -32,7 +32,7 @@ _DEVICE_KEYS: Final = {
     "interface_group_policy": str,
 }
 _INTERFACE_GROUP_KEYS: Final = {"name": object, "configuration": dict}
-CLI_KEYS: Final = {"name": object, "content": str, "order": int}
+CLI_KEYS: Final = {"name": object, "content": str, "order": int, "stage": str}
 _TEMPLATE_KEYS: Final = {**CLI_KEYS, "type": str, "file": str, "configuration": dict}
 _BODY_BY_TEMPLATE_TYPE: Final = {"model": "configuration", "file": "file", "cli": "content"}
 _DEFAULT_KEYS: Final = {"devices": dict, "templates": dict, "configuration": dict}

@@ -39,7 +39,7 @@ def build_raw_schema(key: str, *, definition: str = "configuration") -> Schema:
         "configuration": reference,
         "yang_profile": _build_profile_schema(profile),
     }
-    cli = {"content": _TEXT, "order": {"type": "integer"}}
+    cli = {"content": _TEXT, "order": {"type": "integer"}, "stage": {"enum": ["post", None]}}
     device = {
         **shared,
         **dict.fromkeys(("url", "host", "protocol"), _UNUSED),

@@ -125,6 +125,7 @@ policy.policy_maps.classes.actions.bandwidth_remaining_ratio: {.bandwidth_remain
 policy.policy_maps.classes.actions.priority_\w+: {.type: priority}
 policy.policy_maps.classes.actions.queue_limit\w*: {.type: queue-limit}
 policy.policy_maps.classes.actions.queue_buffers_\w+: {.type: queue-buffers}
+policy.policy_maps.classes.actions.fair_queue_\w+: {.type: fair-queue}
 policy.policy_maps.classes.actions.shape_\w+: {.type: shape}
 policy.policy_maps.classes.actions.police_\w+: {.type: police}
 policy.policy_maps.classes.actions.set_\w+: {.type: set}

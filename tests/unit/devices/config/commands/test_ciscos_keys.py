@@ -225,3 +225,16 @@ def test_an_adoption_leaves_out_one_of_ciscos_keys_and_names_its_line(site, tmp_
 
     assert (done.code, f"{DEVICES}:10:" in done.out) == (1, True)
     assert site.read_files("nac/data")[DEVICES].startswith(GATEWAY.replace("priority: 90", "priority: 95"))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "iosxe:\n  devices:\n    - {name: sw1, cli_templates: [{name: a, content: cdp run, stage: STAGE}]}",
+        "iosxe:\n  devices: [{name: sw1, templates: [a]}]\n  templates: [{name: a, type: cli, content: cdp run, stage: STAGE}]",
+    ],
+)
+def test_a_cli_block_cannot_come_before_the_data(text):
+    assert resolve(text.replace("STAGE", "post")) == ({}, [])
+    _, [error] = resolve(text.replace("STAGE", "pre"))
+    assert (error.line, "not supported" in error.message) == (3, True)

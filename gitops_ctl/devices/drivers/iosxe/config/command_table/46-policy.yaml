@@ -49,7 +49,7 @@ policy:
           police_rate_percent: police | rate percent {.}
         - {$when: type=queue-limit, queue_limit: "queue-limit | {.} [{queue_limit_type}]"}
         - {$when: type=queue-buffers, queue_buffers_ratio: "queue-buffers ratio | {.}"}
-        - {$when: type=fair-queue, $command: fair-queue}
+        - {$when: type=fair-queue, $command: "fair-queue | [{fair_queue_dynamic_queues}]"}
         - {$when: type=set, set_dscp: "set dscp | {.}", set_cos: "set cos | {.}"}
         - {$when: type=service-policy, service_policy: "service-policy {.}"}
     events:

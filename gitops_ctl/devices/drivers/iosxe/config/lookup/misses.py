@@ -4,6 +4,7 @@ import difflib
 import re
 from collections.abc import Collection, Sequence
 from functools import cache, partial
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
@@ -28,6 +29,8 @@ from gitops_ctl.devices.yang.tables.catalog import list_leaves
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.values import describe_type, format_choices
 
+MODEL_WORDS_FILE: Final = Path(__file__).with_name("model-words.txt")
+"""The first words of the global and interface commands that Cisco's YANG model has."""
 _OTHER_FIRST_WORDS: Final = (
     "alias ap app-hosting call-home certificate channel-protocol energywise flowcontrol glbp hw-module identity iox "
     "keepalive kron lacp macro macsec mdix mka mls netconf-yang pagp parser platform pnp priority-queue privilege ptp "
@@ -144,7 +147,7 @@ def _describe_unknown_word(stops: Sequence[MatchStop]) -> str:
 
 def _find_first_mistake(words: Sequence[str]) -> str:
     """Return what is wrong with a first word, or "". A similar word is only named if the next one fits after it."""
-    if words[0] in list_first_words():
+    if words[0] in list_first_words() or words[0] in _read_model_words():
         return ""
     for keyword in _list_similar(words[0], list_first_words()):
         search = search_spellings(" ".join([keyword, *words[1:]]), None, 1)[1]
@@ -211,6 +214,11 @@ def _list_keys_without_command() -> list[str]:
 def list_first_words() -> set[str]:
     """Return the words that are known to start a command."""
     return {form.line.text.split()[0] for form in list_forms()} | set(_OTHER_FIRST_WORDS.split())
+
+
+@cache
+def _read_model_words() -> set[str]:
+    return set(MODEL_WORDS_FILE.read_text().split())
 
 
 def show_keywords(text: str) -> str:

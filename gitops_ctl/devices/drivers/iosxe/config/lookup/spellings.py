@@ -36,6 +36,7 @@ _OLDER_FORMS: Final = (
     (r"(span\w*(?:-tree)? +(?:vlan|mst) +\S+) +root +sec\w*$", r"\1 priority 28672"),
     (r"snmp +ifmib +ifindex", "snmp-server ifindex"),
     (r"((?:nei\w* +\S+ +)?send-comm\w*)$", r"\1 standard"),
+    (r"(hard\w*(?:-\w+)? +\S+) +ethernet$", r"\1"),
     (r"mac-address-table", "mac address-table"),
     (r"(spanning-tree +portfast) +edge(?= +(?:bpdu|default))", r"\1"),
     (r"ip +vrf +forwarding", "vrf forwarding"),

@@ -110,6 +110,7 @@ policy_maps:
       priority_burst: priority/burst
       +priority_percent: priority/percent
       +priority_kbps: priority/kilo-bits
+      +fair_queue_dynamic_queues: fair-queue/dynamic-queues
       queue_limit: queue-limit/queue-limit-value
       queue_limit_type: queue-limit/queue-limit-type
       shape_average_bit_rate: shape/average/bit-rate

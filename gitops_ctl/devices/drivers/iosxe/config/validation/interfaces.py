@@ -3,6 +3,7 @@
 What a device may have, or may complete with settings outside the data, is only a warning.
 """
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from ipaddress import IPv4Address, IPv4Interface
@@ -49,6 +50,7 @@ def _check_interface(interface: JsonObject, pointer: str, profile: DeviceProfile
             yield from _check_vrrp_group(interface, group, place)
     if "spanning_tree" in interface:
         yield from _check_port_priority(get_object(interface, "spanning_tree"), f"{pointer}/spanning_tree")
+        yield from _check_mst_instances(get_object(interface, "spanning_tree"), f"{pointer}/spanning_tree")
     if "subinterfaces" in interface:
         for place, subinterface in _list_items(interface, "subinterfaces", pointer):
             yield from _check_interface(subinterface, place, profile)
@@ -94,6 +96,21 @@ def _check_port_security(switchport: JsonObject, pointer: str, profile: DevicePr
         if _read_number(switchport.get(key)) == maximum and profile.model_release in _WITH_ONE_LIST_OF_MAXIMUMS:
             problem = f"equals {key}, and the YANG model of {profile} holds each number once"
             yield _report(place, problem, f"remove {key}; the maximum of the port limits that VLAN too")
+
+
+def _check_mst_instances(settings: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:
+    """An `id` can name several instances, as in `0-2`, and IOS keeps one value for each."""
+    seen: set[tuple[str, int]] = set()
+    for place, item in _list_items(settings, "mst_instances", pointer):
+        ranges = re.findall(r"([0-9]{1,4})(?:-([0-9]{1,4}))?", str(item.get("id")))
+        instances = [number for first, last in ranges for number in range(int(first), int(last or first) + 1)]
+        own = {(key, number) for key in item.keys() - {"id"} for number in instances}
+        if repeated := own & seen:
+            key, number = min(repeated)
+            yield _report(
+                f"{place}/{key}", f"is set twice for instance {number}", "take it out of the other range first"
+            )
+        seen |= own
 
 
 def _check_port_priority(settings: JsonObject, pointer: str) -> Iterator[ObjectDiagnostic]:

@@ -9,6 +9,7 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, read_ticket
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_commands
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
+from gitops_ctl.devices.drivers.iosxe.config.validation.interfaces import check_interfaces
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.workflows.twins.assembly import read_text
 
@@ -40,6 +41,8 @@ def find(data, path):
         (f'{POOL}; address 192.0.2.6 client-id "Gi1/0/1" ascii', "dhcp_pools.addresses.client_id", "Gi1/0/1"),
         (f"{POOL}; address 192.0.2.6 client-id 0100.1122", "dhcp_pools.addresses.client_id", "0100.1122"),
         ("policy-map W; class class-default;  fair-queue", "policy.policy_maps.classes.actions.type", "fair-queue"),
+        ("policy-map W; class A;  fair-queue 64", "policy.policy_maps.classes.actions.fair_queue_dynamic_queues", 64),
+        (f"{POOL}; hardware-address 0011.2233.4455 ethernet", "dhcp_pools.hardware_address", "0011.2233.4455"),
         ("ip igmp snooping querier address 192.0.2.1", "system.igmp_snooping_querier_address", "192.0.2.1"),
         ("ip igmp snooping vlan 10 querier", "system.igmp_snooping_vlans.querier", True),
         (
@@ -105,8 +108,20 @@ def test_send_community_without_a_word_is_imported_as_standard():
 
 
 @pytest.mark.parametrize(
-    "lines", ["xconnect logging redundancy", "ip dhcp pool P; reserved-only", "ipv6 router ospf 1; router-id 192.0.2.1"]
+    "lines",
+    [
+        "xconnect logging redundancy",
+        "pseudowire-class A",
+        "ip dhcp pool P; reserved-only",
+        "ipv6 router ospf 1; router-id 192.0.2.1",
+    ],
 )
 def test_a_command_that_the_data_lacks_has_no_key(lines):
     lookup = look_up_commands(lines.replace(";", "\n"))
     assert lookup.lines[-1].result is LookupResult.NO_KEY
+
+
+@pytest.mark.parametrize(("line", "errors"), [("0 cost 200", 1), ("3 cost 200", 0), ("0 port-priority 64", 0)])
+def test_an_mst_instance_has_one_cost(line, errors):
+    data = apply({}, f"{PORT};spanning-tree mst 0-2 cost 100;spanning-tree mst {line}")
+    assert len(list(check_interfaces(data, PROFILE))) == errors
