@@ -89,6 +89,10 @@ def describe_miss(line: TypedLine, search: LineSearch) -> LineAnswer:
     stops = [stop for stop in stops if not stop.before.expanded] or stops
     text = strip_no(line.text).lower()
     result, message = _judge_stop(text[:end].split(), text[end:].split(), stops)
+    # The word counts as typed, because a sentence such as "Setup of the port" starts with a capital.
+    if not stops and strip_no(line.text).partition(" ")[0] in _read_model_words() - list_first_words():
+        result = LookupResult.NO_KEY
+        message = _describe_unknown_word(())
 
     syntaxes = list(dict.fromkeys(stop.template.format_syntax(stop.template.path) for stop in stops))
     similar = (
@@ -147,7 +151,7 @@ def _describe_unknown_word(stops: Sequence[MatchStop]) -> str:
 
 def _find_first_mistake(words: Sequence[str]) -> str:
     """Return what is wrong with a first word, or "". A similar word is only named if the next one fits after it."""
-    if words[0] in list_first_words() or words[0] in _read_model_words():
+    if words[0] in list_first_words():
         return ""
     for keyword in _list_similar(words[0], list_first_words()):
         search = search_spellings(" ".join([keyword, *words[1:]]), None, 1)[1]
