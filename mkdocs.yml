@@ -110,6 +110,7 @@ nav:
           - reference/telemetry.md
           - reference/python.md
           - reference/compatibility.md
+          - reference/guarantee-details.md
       - Reasons and errors:
           - reference/reasons.md
           - reference/errors.md

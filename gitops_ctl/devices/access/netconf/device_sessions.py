@@ -2,7 +2,7 @@
 
 | Place | Used by |
 |---|---|
-| 1 | The subscription of the history, which routine reads borrow; see `HeldSessions`. Otherwise that of a save |
+| 1 | The subscription of the history, which routine reads borrow; see `HeldSessions` |
 | 2 | Whoever holds the device's lock: a comparison, a write, a sample or an upgrade |
 | 3 | The second login of a write. Otherwise one *guest*: a read for the check of a neighbor, or a ping |
 

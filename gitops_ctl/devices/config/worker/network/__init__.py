@@ -1,1 +1,4 @@
-"""Checks that a write leaves the network working. Start with `check`; `compare` and `interfaces` have the rules."""
+"""Checks that a write leaves the network working. Start with `write_guard` and `check`.
+
+The rules are in `gitops_ctl.devices.access.operational`: see `compare`, `interface_excuses` and `need_routes` there.
+"""
