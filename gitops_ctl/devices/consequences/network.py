@@ -10,9 +10,9 @@ from gitops_ctl.devices.consequences.flood import Graph, Hop, Reach
 from gitops_ctl.devices.consequences.link_builder import build_link
 from gitops_ctl.devices.consequences.link_rules import MIN_LINKS
 from gitops_ctl.devices.consequences.links import End, Link, Traffic
-from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE
+from gitops_ctl.devices.consequences.routing.summary import DEFAULT_ROUTE, Prefix, parse_subnet
 from gitops_ctl.devices.consequences.spanning_tree import RootElection
-from gitops_ctl.devices.consequences.switch import Port, Switch
+from gitops_ctl.devices.consequences.switch import Interface, Port, Switch
 from gitops_ctl.devices.consequences.vlans import ALL_VLANS, VlanSet, unite
 from gitops_ctl.devices.model.neighbors import Capability
 
@@ -125,6 +125,18 @@ class Network:
                 for ip in (*(address.ip for address in interface.ipv4), *interface.virtual):
                     owners[ip].append(name)
         return owners
+
+    @cached_property
+    def subnets(self) -> Mapping[Prefix, Sequence[tuple[str, Interface]]]:
+        """For each IPv4 subnet, the interfaces in it that are not shut down, each with its device."""
+        subnets = defaultdict(list)
+        for name, switch in self.switches.items():
+            for interface in switch.interfaces:
+                if interface.is_shut:
+                    continue
+                for address in interface.ipv4:
+                    subnets[parse_subnet(address.text)].append((name, interface))
+        return dict(subnets)
 
     def get_sample(self, device: str) -> DeviceSample:
         return self.cabling.samples.get(device, _NO_SAMPLE)

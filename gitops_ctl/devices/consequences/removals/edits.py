@@ -74,7 +74,7 @@ class DataEdit:
         return replace(self, key=key, label=f"{self.label}.{name}".lstrip("."), pointer=f"{self.pointer}/{name}")
 
 
-@lru_cache(maxsize=64)  # each part of a write order is judged again
+@lru_cache(maxsize=4096)  # each part of a write order is judged again
 def list_edits(before: bytes, after: bytes) -> Sequence[DataEdit]:
     """Return the edits between two results of `pack_data`. A new interface or list item is none, unless it restricts."""
     if before == after:

@@ -11,6 +11,9 @@ from gitops_ctl.devices.consequences.model import Cause, Consequence, Effect, Fa
 from gitops_ctl.devices.consequences.removals.edits import Action, DataEdit, list_edits
 from gitops_ctl.devices.consequences.removals.proofs import EditProofs
 from gitops_ctl.devices.consequences.removals.subjects import SUBJECTS, Subject, find_subject
+from gitops_ctl.devices.consequences.removals.values import read_prefix
+from gitops_ctl.devices.consequences.routing.summary import format_address
+from gitops_ctl.devices.consequences.text import find_pointer
 
 _SETTLE: Final = "change it while nothing uses it, or check it on the switch and consent"
 UNPROVEN: Final = "nothing shows that this is safe"
@@ -51,7 +54,7 @@ class RemovalJudge:
         additions: dict[Subject, list[DataEdit]] = defaultdict(list)
         for edit in self._edits:
             subject = find_subject(edit.key)
-            if edit.is_modelled or not self._is_in_use(edit) or _is_explained(edit, subject, blamed):
+            if edit.is_modelled or not self._is_in_use(edit) or self._is_explained(edit, subject, blamed):
                 continue
             if edit.action is not Action.ADDS:
                 if not subject.is_cleared(self._proofs, edit):
@@ -97,11 +100,17 @@ class RemovalJudge:
         detail = f"{edit.action} `{edit.label}`" if edit.label else "is deleted"
         return Cause(Fault.OTHER, self._device, edit.interface.name if edit.interface else "", edit.pointer, detail)
 
+    def _is_explained(self, edit: DataEdit, subject: Subject, blamed: Sequence[Cause]) -> bool:
+        """Return True if a held finding of the model says what an edit costs. Any other edit needs its own consent."""
+        if edit.interface:
+            return any(cause.interface == edit.interface.name for cause in blamed)
 
-def _is_explained(edit: DataEdit, subject: Subject, blamed: Sequence[Cause]) -> bool:
-    """Return True if a held finding of the model says what an edit costs."""
-    if subject.is_partly_modelled:
-        return bool(blamed)
-    if edit.interface:
-        return any(cause.interface == edit.interface.name for cause in blamed)
-    return any(f"{cause.pointer}/".startswith(f"{edit.pointer}/") for cause in blamed)
+        # The model blames the loss of a pool on the gateway of its subnet.
+        if edit.items and (subnet := read_prefix(edit.items[0], "network_number", "network_mask")):
+            unserved = (
+                self._old.find_interface(item.interface) for item in blamed if item.fault == Fault.DHCP_NOT_SERVED
+            )
+            if any(item and item.has_subnet_of(format_address(subnet.first)) for item in unserved):
+                return True
+        places = subject.blamed_at.split() or [edit.pointer]
+        return any(f"{find_pointer(cause)}/".startswith(f"{place}/") for cause in blamed for place in places)

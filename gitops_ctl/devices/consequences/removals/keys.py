@@ -27,12 +27,13 @@ HARMLESS: Final = {
         "service eem line.consoles line.auxes license.smart_* system.boot_* system.diagnostic_* system.exec_aliases "
         "system.file_prompt system.ftp system.ip_ftp_* system.sftp system.tftp_* system.http system.ip_scp_* "
         "system.ip_tcp_* system.ip_bootp_server system.ip_source_route system.ip_icmp_* system.ip_gratuitous_arps "
-        "system.security_passwords_* system.login_block system.login_delay system.pnp_profiles crypto.pki interface.mop_* "
+        "system.security_passwords_* system.login_block system.login_delay system.pnp_profiles interface.mop_* "
         "interface.ipv?.redirects interface.ipv?.unreachables"
     ),
     "Protection against faulty links and hosts": (
         "errdisable udld interface.udld_* interface.storm_control interface.switchport.port_security_aging_* "
         "interface.switchport.port_security_mac_address* interface.ipv4.*_limit_rate spanning_tree.loopguard_default "
+        "spanning_tree.portfast_bpdufilter_default "
         "*.bfd* *.fall_over_* *.nsf* *.nsr *.graceful_restart"
     ),
     "Metrics and preferences": (
@@ -93,7 +94,7 @@ MODELLED: Final = {
 GUARDS: Final = (
     "*.shutdown *.maximum_prefix *.prefix_suppression *.track_id *.ttl_security_hops interface.ipv4.access_group_* "
     "interface.ipv6.traffic_filter_* interface.ipv4.verify_source interface.ipv4.verify_unicast_source_reachable_via "
-    "interface.switchport.protected interface.spanning_tree.bpdufilter spanning_tree.portfast_bpdufilter_default "
+    "interface.switchport.protected interface.spanning_tree.bpdufilter "
     "routing.*.passive_interface* vlan.filters vtp.pruning dot1x.system_auth_control "
     "arp.inspection_vlan system.control_plane_service_policy_input"
 )

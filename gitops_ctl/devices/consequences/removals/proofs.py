@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 from functools import cached_property
-from typing import NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.consequences.change import NetworkChange
@@ -23,6 +22,7 @@ from gitops_ctl.devices.consequences.routing.bgp_proof import keeps_bgp_routes
 from gitops_ctl.devices.consequences.routing.segments import TRANSIT_LENGTH
 from gitops_ctl.devices.consequences.routing.summary import (
     DEFAULT_ROUTE,
+    STATIC,
     Prefix,
     StaticRoute,
     format_address,
@@ -33,15 +33,6 @@ from gitops_ctl.devices.consequences.switch import Interface, Port
 from gitops_ctl.devices.consequences.vlans import has_vlan
 
 
-class _Session(NamedTuple):
-    """A BGP neighbor that is not shut down. One that gets a default route depends on this router."""
-
-    ip: str
-    vrf: str
-    remote_as: str
-    is_dependent: bool
-
-
 class EditProofs:
     """The proofs for the edits of one switch. Each returns True if nothing is lost by an edit."""
 
@@ -50,8 +41,17 @@ class EditProofs:
         self._device = device
         self._old = change.before.switches[device]
         self._new = change.after.switches[device]
-        self._old_data = open_data(self._old.data)
-        self._new_data = open_data(self._new.data)
+
+    @cached_property
+    def _old_data(self) -> SwitchData:
+        return open_data(self._old.data)
+
+    @cached_property
+    def _new_data(self) -> SwitchData:
+        return open_data(self._new.data)
+
+    def has_no_ike(self, edit: DataEdit) -> bool:
+        return get_object(self._new_data.sections, "crypto").keys().isdisjoint(("ikev2", "isakmp"))
 
     def keeps_another(self, edit: DataEdit) -> bool:
         return edit.keeps_sibling
@@ -166,8 +166,8 @@ class EditProofs:
         routed = {(item.vrf, item.prefix) for item in self._old.forwarding.static_routes if is_over_link(item)}
         others = (item for item in self._new.forwarding.static_routes if not is_over_link(item))
         kept = {(item.vrf, item.prefix) for item in others if self._is_live(item)}
-        sessions = (item for item in _list_sessions(self._old_data) if link.has_subnet_of(item.ip))
-        return routed <= kept and all(map(self._has_second_session, sessions))
+        has_session = any(map(link.has_subnet_of, _list_sessions(self._old_data)))
+        return routed <= kept and (not has_session or keeps_bgp_routes(self._change))
 
     def keeps_gateway(self, edit: DataEdit) -> bool:
         """A router may leave an HSRP or VRRP group whose address a managed one keeps."""
@@ -189,8 +189,9 @@ class EditProofs:
         subnet = read_prefix(pool, "network_number", "network_mask")
         if subnet is None:  # the reservation of one host
             return edit.is_item_gone and "host_number" in pool
-        routes = (item.prefix for item in self._new.forwarding.static_routes if item.prefix != DEFAULT_ROUTE)
-        if not any(map(subnet.overlaps, (*routes, *_list_subnets(self._change.after)))):
+        is_retired = subnet in self._change.before.subnets and subnet not in self._change.after.subnets
+        # A default route to a provider leads to no relay.
+        if is_retired or not self._may_reach(subnet, is_inside=self._translates):
             return True
 
         pools = get_objects(self._new_data.sections, "dhcp_pools")
@@ -222,8 +223,7 @@ class EditProofs:
         return has_pool or not self._known_helpers.isdisjoint(interface.helpers)
 
     def _has_known_relay(self, subnet: Prefix) -> bool:
-        interfaces = (item for switch in self._change.after.switches.values() for item in switch.interfaces)
-        helpers = {ip for item in interfaces if item.has_subnet_of(format_address(subnet.first)) for ip in item.helpers}
+        helpers = {ip for _, item in self._change.after.subnets.get(subnet, ()) for ip in item.helpers}
         return any(not self._change.after.find_owners(ip) for ip in helpers & self._known_helpers)
 
     @cached_property
@@ -255,7 +255,7 @@ class EditProofs:
         nearest = [item for item in wider if item.prefix.length == length]
         ways = {(item.next_hop, item.interface) for item in old}
         new_hops = [item.next_hop for item in nearest if (item.next_hop, item.interface) not in ways]
-        if nearest and not new_hops:
+        if nearest and not new_hops and (length == prefix.length or not self._is_announced(prefix)):
             return edit.action is not Action.RESTRICTS or len(nearest) > 1 or prefix == DEFAULT_ROUTE
 
         # The model follows the way out, and the traffic between managed routers to managed subnets.
@@ -264,7 +264,25 @@ class EditProofs:
         if prefix == DEFAULT_ROUTE:
             return bool(nearest) or self.keeps_default_source(edit)
         is_inside = all(self._is_managed(item.next_hop) for item in old)
-        return is_inside and any(map(prefix.overlaps, _list_subnets(self._change.after)))
+        return is_inside and any(map(prefix.overlaps, self._change.after.subnets))
+
+    def _may_reach(self, prefix: Prefix, *, is_inside: bool) -> bool:
+        """Return False for addresses that are nowhere. With `is_inside`, they cannot be behind a default route."""
+        routes = (item.prefix for item in self._new.forwarding.static_routes)
+        known = (*(item for item in routes if not is_inside or item != DEFAULT_ROUTE), *self._change.after.subnets)
+        return self._new.routing.has_other_routes or any(map(prefix.overlaps, known))
+
+    @property
+    def _translates(self) -> bool:
+        return any(item.translates for item in self._new.forwarding.features.values())
+
+    def _is_announced(self, prefix: Prefix) -> bool:
+        """Return True if a protocol may pass the static route to a prefix on."""
+        family = get_object(self._old_data.sections, "routing", "bgp", "address_family", "ipv4_unicast")
+        tables = [family, *get_objects(family, "vrfs")]
+        is_in_bgp = format_address(prefix.first) in select_values(tables, ["networks", "network"])
+        is_in_igp = any(STATIC in process.redistributed for process in self._old.forwarding.processes)
+        return is_in_igp or is_in_bgp or bool(select_values(tables, ["redistribute", "static"]))
 
     def _is_managed(self, address: int) -> bool:
         return bool(self._change.after.find_owners(format_address(address)))
@@ -308,14 +326,16 @@ class EditProofs:
         return any(member.interface == link.name and not member.passive_pointer for member in members)
 
     def _keeps_bgp_routes(self, edit: DataEdit) -> bool:
-        # A neighbor of another family has its session here too.
-        families = get_object(self._old_data.sections, "routing", "bgp", "address_family").keys()
-        is_family_own = ".ipv4_unicast." in edit.key or families <= {"ipv4_unicast"}
-        is_ipv4 = is_family_own and not any(":" in str(item.get("ip")) for item in edit.items)
         is_binding = has_key("routing.bgp*.route_maps", edit.key) and not edit.is_item_gone
         if is_binding and not matches_only_prefixes(self._new_data.sections, str(edit.items[-1].get("name"))):
             return False
-        return is_ipv4 and has_key(COMPUTED_IN_BGP, edit.key) and keeps_bgp_routes(self._change)
+        return self._is_for_ipv4(edit) and has_key(COMPUTED_IN_BGP, edit.key) and keeps_bgp_routes(self._change)
+
+    def _is_for_ipv4(self, edit: DataEdit) -> bool:
+        # A neighbor of another family has its session here too.
+        families = get_object(self._old_data.sections, "routing", "bgp", "address_family").keys()
+        is_family_own = ".ipv4_unicast." in edit.key or families <= {"ipv4_unicast"}
+        return is_family_own and not any(":" in str(item.get("ip")) for item in edit.items)
 
     def keeps_session(self, edit: DataEdit) -> bool:
         if self._is_open_policy(edit) or self._keeps_bgp_routes(edit):
@@ -323,10 +343,9 @@ class EditProofs:
         if ".neighbors" not in edit.key:
             return not _list_sessions(self._old_data)
         ip = str(next((item["ip"] for item in edit.items if "ip" in item), ""))
-        session = next((item for item in _list_sessions(self._old_data) if item.ip == ip), None)
-        if session is None:  # it was shut down, or is new
+        if ip not in _list_sessions(self._old_data):  # it was shut down, or is new
             return True
-        return session not in _list_sessions(self._new_data) and self._has_second_session(session)
+        return ip not in _list_sessions(self._new_data) and self._is_for_ipv4(edit) and keeps_bgp_routes(self._change)
 
     def _is_open_policy(self, edit: DataEdit) -> bool:
         """Return True if an edit binds or unbinds a route map for preferences, or binds a list that names what it denies."""
@@ -335,22 +354,6 @@ class EditProofs:
         if has_key("routing.bgp*.route_maps", edit.key):
             return sets_only_preferences(sections, name)
         return edit.key.endswith(".prefix_lists") and admits_the_rest(sections, name)
-
-    def _has_second_session(self, lost: _Session) -> bool:
-        """Return True for one of two sessions with the same AS, or with the only two external neighbors."""
-        if keeps_bgp_routes(self._change):  # the second may be on another router
-            return True
-        external = [item for item in _list_sessions(self._old_data) if item.vrf == lost.vrf]
-        external = [item for item in external if item.remote_as != self._old.routing.as_number]
-        same_as = [item for item in external if item.remote_as == lost.remote_as]
-        pair = same_as if len(same_as) > 1 or any(item.is_dependent for item in external) else external
-        if len(pair) != 2 or lost not in pair:
-            return False
-        (other,) = set(pair) - {lost}
-        is_cut = any(item.has_subnet_of(other.ip) for item in self._old.interfaces) and not any(
-            item.has_subnet_of(other.ip) and not item.is_shut for item in self._new.interfaces
-        )
-        return other in _list_sessions(self._new_data) and not is_cut
 
     # Lists
 
@@ -373,9 +376,9 @@ class EditProofs:
         old = read_entry(entry)
         if old is None:
             return False
-        routes = (item.prefix for item in self._new.forwarding.static_routes if item.prefix != DEFAULT_ROUTE)
-        is_routed = any(map(old.prefix.overlaps, (*routes, *_list_subnets(self._change.after))))
-        if not is_routed and not self._new.routing.has_other_routes:
+        rules = get_object(self._new_data.sections, "nat")
+        is_for_nat = any(str(definition.get("name")) in select_values(rule, ["id"]) for rule in rules.values())
+        if not self._may_reach(old.prefix, is_inside=is_for_nat):
             return True
 
         path = edit.key.split(".")[: 2 if edit.key.startswith("access_lists") else 1]
@@ -418,10 +421,8 @@ class EditProofs:
 
     def _list_peers(self, network: Network, own: Interface) -> Iterator[tuple[str, Interface]]:
         """Yield the interfaces that other managed routers have in the subnet of one."""
-        for name, switch in network.switches.items():
-            if name != self._device and switch.routes:
-                live = (item for item in switch.interfaces if item.ipv4 and not item.is_shut)
-                yield from ((name, item) for item in live if own.has_subnet_of(item.ipv4[0].ip))
+        found = network.subnets.get(parse_subnet(own.ipv4[0].text), ()) if own.ipv4 else ()
+        return ((name, item) for name, item in found if name != self._device and network.switches[name].routes)
 
 
 def _is_transit(interface: Interface) -> bool:
@@ -429,28 +430,15 @@ def _is_transit(interface: Interface) -> bool:
     return is_link and parse_subnet(interface.ipv4[0].text).length >= TRANSIT_LENGTH
 
 
-def _list_sessions(data: SwitchData) -> list[_Session]:
+def _list_sessions(data: SwitchData) -> set[str]:
+    """Return the address of each BGP neighbor that is not shut down, in any family."""
     bgp = get_object(data.sections, "routing", "bgp")
-    family = get_object(bgp, "address_family", "ipv4_unicast")
-    groups = {item.get("name"): item for item in get_objects(bgp, "peer_groups")}
-    policies = (*get_objects(family, "neighbors"), *get_objects(family, "peer_groups"))
-    served = {item.get("ip", item.get("name")) for item in policies if item.get("default_originate")}
-
-    sessions = []
-    for table in (bgp, *get_objects(family, "vrfs")):
-        for item in get_objects(table, "neighbors"):
-            own = {**groups.get(item.get("peer_group"), {}), **item}
-            is_dependent = bool(own.get("default_originate") or served & {own.get("ip"), own.get("name")})
-            if own.get("shutdown") is not True:
-                sessions.append(
-                    _Session(str(own.get("ip")), get_str(table, "vrf"), str(own.get("remote_as")), is_dependent)
-                )
-    return sessions
-
-
-def _list_subnets(network: Network) -> Iterator[Prefix]:
-    interfaces = (item for switch in network.switches.values() for item in switch.interfaces if not item.is_shut)
-    return (parse_subnet(address.text) for item in interfaces for address in item.ipv4)
+    shut = {item.get("name") for item in get_objects(bgp, "peer_groups") if item.get("shutdown") is True}
+    tables = (bgp, *get_objects(bgp, "address_family", "ipv4_unicast", "vrfs"))
+    neighbors = (item for table in tables for item in get_objects(table, "neighbors"))
+    return {
+        str(item.get("ip")) for item in neighbors if not item.get("shutdown") and item.get("peer_group") not in shut
+    }
 
 
 def _list_ends(subnet: Prefix) -> tuple[str, str]:

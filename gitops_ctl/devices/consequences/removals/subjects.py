@@ -18,7 +18,7 @@ class Subject(NamedTuple):
         name: what a consent calls them.
         keys: as in `keys.py`. The first row that has a key counts.
         unless: what `is_cleared` shows, for the manual.
-        is_partly_modelled: the model follows it to what hosts need, so an outage that its switch causes says more.
+        blamed_at: the pointers at which a finding of the model names such an edit, if not at that of the edit itself.
     """
 
     name: str
@@ -26,7 +26,7 @@ class Subject(NamedTuple):
     keys: str
     unless: str = ""
     is_cleared: Callable[[EditProofs, DataEdit], bool] = lambda _proofs, _edit: False
-    is_partly_modelled: bool = False
+    blamed_at: str = ""
 
 
 SUBJECTS: Final = (
@@ -38,16 +38,15 @@ SUBJECTS: Final = (
         "It is a port, the gateway of a VLAN or a link between managed routers, which are all judged. Or its subnet only "
         "grows, all that is routed over it has a second link, or nothing names or announces the loopback",
         EditProofs.is_subnet_judged,
-        is_partly_modelled=True,
     ),
     Subject(
         "route",
         "a static route",
         "routing.static_routes",
-        "Another of its next hops or a wider route leads the same way, or its next hop is out of reach. A default route "
+        "Another of its next hops stays, a wider route leads the same way and it is not announced, or its next hop is out of reach. A default route "
         "and a route to managed subnets are judged",
         EditProofs.keeps_route,
-        is_partly_modelled=True,
+        blamed_at="/routing/static_routes",
     ),
     Subject(
         "route",
@@ -55,7 +54,6 @@ SUBJECTS: Final = (
         "system.ip_default_gateway",
         "The new one is managed, or the switch routes. Its removal is judged",
         EditProofs.has_managed_gateway,
-        is_partly_modelled=True,
     ),
     Subject(
         "routing",
@@ -63,7 +61,6 @@ SUBJECTS: Final = (
         "system.ip_routing",
         "The switch has only one address",
         EditProofs.routes_nothing,
-        is_partly_modelled=True,
     ),
     Subject(
         "relay",
@@ -71,7 +68,6 @@ SUBJECTS: Final = (
         "interface.ipv4.helper_addresses",
         "A helper address is left that some interface had before, or the switch has a pool for the subnet",
         EditProofs.keeps_relay,
-        is_partly_modelled=True,
     ),
     Subject(
         "pool",
@@ -80,7 +76,7 @@ SUBJECTS: Final = (
         "Its subnet is gone or only grows, another switch or a known relay serves it, its new router is managed, or "
         "it keeps a DNS server that some pool had before",
         EditProofs.keeps_pool,
-        is_partly_modelled=True,
+        blamed_at="/dhcp_pools",
     ),
     Subject(
         "gateway",
@@ -88,7 +84,6 @@ SUBJECTS: Final = (
         "interface.hsrp interface.vrrp_v?",
         "A managed router keeps the address, or the managed routers of the subnet agree afterwards",
         EditProofs.keeps_gateway,
-        is_partly_modelled=True,
     ),
     Subject(
         "filter",
@@ -101,11 +96,11 @@ SUBJECTS: Final = (
         "sessions",
         "BGP",
         "routing.bgp",
-        "The neighbor was shut down, or it goes and the second of two sessions stays. Or the edit is computed, and each "
+        "The neighbor was shut down. Or the edit is computed, and each "
         "router and each AS outside keeps its routes. Or a route map only sets preferences, or a new prefix list permits "
         "all that it does not name",
         EditProofs.keeps_session,
-        is_partly_modelled=True,
+        blamed_at="/routing/bgp",
     ),
     Subject(
         "routing",
@@ -113,7 +108,7 @@ SUBJECTS: Final = (
         "routing.ospf_processes.default_information_originate routing.ospf_processes.default_information_originate_always",
         "A managed router still originates one, or all routers that may learn it are managed",
         EditProofs.keeps_default_source,
-        is_partly_modelled=True,
+        blamed_at="/routing/ospf_processes",
     ),
     Subject(
         "routing",
@@ -121,7 +116,6 @@ SUBJECTS: Final = (
         "interface.ospf interface.eigrp",
         "Another key stays, or the managed routers of the subnet agree afterwards",
         EditProofs.agrees_on_keys,
-        is_partly_modelled=True,
     ),
     Subject(
         "routing",
@@ -129,19 +123,26 @@ SUBJECTS: Final = (
         "routing.ospf_processes routing.eigrp_processes",
         "EIGRP only changes to or from its named mode",
         EditProofs.keeps_process,
-        is_partly_modelled=True,
+        blamed_at="/routing/ospf_processes /routing/eigrp_processes",
     ),
     Subject("keys", "a key chain", "key_chains.keys", "Another key stays", EditProofs.keeps_another),
     Subject(
         "filter",
         "a list or a route map",
         "access_lists route_maps *prefix_lists community_lists object_groups_*",
-        "A `permit` only grows or is for addresses that the router has no route to, or a new `deny` names its destination. "
+        "A `permit` only grows or is for addresses that cannot be behind the router, or a new `deny` names its destination. "
         "Or only BGP uses it, and all routes stay",
         EditProofs.keeps_filtered,
-        is_partly_modelled=True,
+        blamed_at="/nat /access_lists /routing/bgp /route_maps /prefix_lists",
     ),
-    Subject("nat", "NAT", "nat interface.ipv4.nat_*", is_partly_modelled=True),
+    Subject(
+        "nat",
+        "the translation of subnets",
+        "nat.inside_source_interfaces nat.inside_source_pools nat.inside_source_route_maps",
+        blamed_at="/nat",
+    ),
+    Subject("nat", "NAT", "nat interface.ipv4.nat_*"),
+    Subject("tunnel", "a certificate of IPsec", "crypto.pki", "The switch has no IKE", EditProofs.has_no_ike),
     Subject("tunnel", "a tunnel or IPsec", "crypto interface.crypto_map interface.tunnel_* interface.ip_nhrp_*"),
     Subject("ipv6", "IPv6", "ipv6_* routing.ipv6_* routing.ospfv3_* system.ipv6_* interface.ipv6 interface.ospfv3"),
     Subject(
@@ -150,7 +151,6 @@ SUBJECTS: Final = (
         "aaa.radius.servers aaa.radius_groups.server_names",
         "Another server stays",
         EditProofs.keeps_another,
-        is_partly_modelled=True,
     ),
     Subject(
         "dot1x",
@@ -159,7 +159,6 @@ SUBJECTS: Final = (
         "aaa.authentication.dot1x* aaa.authorization.networks",
         "No such port drops traffic before a login, or the port only admits more hosts",
         EditProofs.stays_open,
-        is_partly_modelled=True,
     ),
     Subject(
         "source-guard",
@@ -174,7 +173,6 @@ SUBJECTS: Final = (
         "arp.inspection_vlan",
         "DHCP snooping covers the VLAN, or no untrusted trunk carries it to something that is not managed",
         EditProofs.inspects_known_hosts,
-        is_partly_modelled=True,
     ),
     Subject(
         "bpdus",

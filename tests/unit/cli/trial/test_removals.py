@@ -10,6 +10,7 @@ from gitops_ctl.api.names import ANNOTATION_TEXT_ONLY
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.trial.command import EXAMPLE_FOLDER
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, read_ticket
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import is_harmless_line
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import find_unsendable
 from gitops_ctl.workflows.tickets.facts import CheckoutFacts
 from tests.support.devices.consequences.campus import enter
@@ -54,6 +55,7 @@ def list_held(capsys, *arguments):
         (("ip access-list extended SPARE", "no 30"), ["RemovalUnproven"]),
         (("ip access-list extended SPARE", "no 3"), []),
         (("no ip access-list extended SPARE",), []),
+        (("no ip access-list extended SPA",), []),
         (("no energywise importance",), []),
     ],
 )
@@ -71,6 +73,14 @@ def test_a_second_text_that_lacks_an_unread_line_is_judged_alike(folder, capsys,
     edit(candidate / "dist-1.cfg", text, "")
 
     assert list_held(capsys, folder, "--after", candidate) == held
+
+
+@pytest.mark.parametrize(
+    ("line", "is_harmless"),
+    [("service pad", True), ("service instance 10 ethernet", False), ("service-policy type inspect OUT", False)],
+)
+def test_a_forwarding_setting_is_not_harmless_for_its_first_word(line, is_harmless):
+    assert is_harmless_line((line,)) is is_harmless
 
 
 def test_a_no_that_repeats_a_default_is_a_change_if_the_backup_has_its_line(folder, capsys):

@@ -319,6 +319,45 @@ def test_arp_inspection_needs_bindings_for_the_hosts_behind_a_switch_that_is_not
     assert bool(select_held(campus, "core: ip arp inspection vlan 99")) is is_held
 
 
+def test_an_outage_hides_no_other_removal_of_its_switch():
+    static = "no ip nat inside source static tcp 192.0.2.80 443 203.0.113.2 443 extendable"
+    names = {item.name for item in select_held(build_branch(), f"edge: int gi0/0/2; shutdown; exit; {static}")}
+
+    assert names > {"edge:setting-nat"}
+
+
+@pytest.mark.parametrize(
+    ("build", "setup", "ticket"),
+    [
+        (build_transit, "ip dhcp pool FAR; network 10.77.0.0 255.255.255.0", "no ip dhcp pool FAR"),
+        (
+            build_transit,
+            "ip route 10.50.0.0 255.255.0.0 203.0.113.1; router ospf 1; redistribute static subnets",
+            "no ip route 10.50.0.0 255.255.0.0 203.0.113.1",
+        ),
+        (
+            build_border,
+            f"route-map NONE deny 10; {FAMILY}; neighbor 203.0.113.5 route-map NONE in; neighbor 203.0.113.5 route-map NONE out",
+            f"{BGP}; neighbor 203.0.113.1 shutdown",
+        ),
+        (
+            build_branch,
+            "ip access-list standard FAR; 10 permit host 198.51.100.7; 20 permit host 192.0.2.9; "
+            "route-map VIA permit 10; match ip address FAR; int gi0/0/0; ip policy route-map VIA",
+            "ip access-list standard FAR; no 10",
+        ),
+    ],
+    ids=[
+        "pool of a remote subnet",
+        "announced route",
+        "second session without routes",
+        "source behind the default route",
+    ],
+)
+def test_what_only_looks_unused_or_redundant_is_held(build, setup, ticket):
+    assert select_held(build().edit(f"edge: {setup}"), f"edge: {ticket}")
+
+
 def test_a_port_without_a_link_is_not_in_use():
     campus = build_core().sample("core", down={f"{GI}1/0/{number}" for number in (1, 2, 3)})
     assert campus.judge(f"core: {DESKS}; power inline never") == []

@@ -56,7 +56,7 @@ def test_a_new_source_address_towards_the_aaa_servers_needs_a_consent():
     )
     found = campus.judge("dist-1: int loopback0; ip address 198.18.0.202 255.255.255.255")
 
-    assert {item.name for item in found if item.needs_consent} == {"dist-1:tacacs"}
+    assert {item.name for item in found if item.needs_consent} == {"dist-1:tacacs", "dist-1:setting-interface"}
 
 
 def test_without_a_source_interface_the_address_is_that_of_the_way_to_the_servers():

@@ -11,14 +11,18 @@ from gitops_ctl.devices.yang.listing import LinePath
 _REMOVAL: Final = re.compile(r"(?:no|default) +(.+)", re.IGNORECASE)
 _HARMLESS: Final = re.compile(
     r"(?:no )?(?:ip )?(?:\S+ )??(?:description|remark|logging|snmp\S*|ntp|clock|banner|flow\S*|qos|\S+-queue|service-policy)\b"
-    r"|(?:no )?(?:alias|archive|boot|call-home|class-map|crypto pki|diagnostic|energywise|event manager|license|macro|memory"
-    r"|policy-map|service|version|vstack|ip (?:http|domain|name-server|route-cache)|line (?:con|aux))\b"
+    r"|(?:no )?(?:alias|archive|boot|call-home|class-map|crypto pki|diagnostic|energywise|errdisable|event manager|license"
+    r"|macro|memory|policy-map|service(?= )|storm-control|udld|version|vstack|(?:ip )?device.tracking|ipv6 nd raguard"
+    r"|ip (?:http|domain|name-server|route-cache)|line (?:con|aux))\b"
 )
+_FORWARDING: Final = re.compile(r"service instance|\S+ type (?:inspect|control)")
+"""These start like harmless lines."""
+_BEFORE_NAME: Final = ("extended", "standard", "access-list", "prefix-list", "route-map", "pool", "neighbor", "class")
 
 
 def is_harmless_line(path: LinePath) -> bool:
-    """Return True for a line about names, monitoring, time, QoS or the switch's own services."""
-    return any(map(_HARMLESS.match, path))
+    """Return True for a line about names, monitoring, time, QoS, a guard or the switch's own services."""
+    return any(map(_HARMLESS.match, path)) and not any(map(_FORWARDING.match, path))
 
 
 def parse_paths(text: str) -> Iterator[LinePath]:
@@ -39,7 +43,7 @@ def list_idle_steps(steps: Iterable[Step]) -> list[Step]:
 def list_unread_removals(steps: Iterable[Step], unread: Sequence[LinePath]) -> Iterator[tuple[Step, LinePath]]:
     """Yield each step that would remove one of the `unread` lines on the switch, with that line."""
     for step in list_idle_steps(steps):
-        typed = step.line.text.lower().split()[1:]
+        typed = step.line.text.split()[1:]
         for path in unread:
             is_below = len(path) > 1 and path[:1] == step.parents[:1] and _names_line(typed, path[-1])
             # A refused line has the mode that was open, although it may be a global command.
@@ -52,8 +56,14 @@ def list_unread_removals(steps: Iterable[Step], unread: Sequence[LinePath]) -> I
 def _names_line(typed: Sequence[str], line: str) -> bool:
     """Return True if some words, which may be abbreviated, are the start of a line whose end may be masked."""
     start, mask, _ = line.partition(REDACTED)
-    words = start.lower().split()
+    words = start.split()
     if len(typed) > len(words) and not mask:
         return False
-    pairs = zip(typed, words, strict=False)
-    return bool(words) and all(word == own or (own[-1].isalpha() and word.startswith(own)) for own, word in pairs)
+    triples = zip(typed, words, ["", *words], strict=False)
+    return bool(words) and all(own == word or _abbreviates(own, word, before) for own, word, before in triples)
+
+
+def _abbreviates(typed: str, word: str, before: str) -> bool:
+    """Only a keyword can be abbreviated, and not a name or a number."""
+    is_keyword = word.islower() and before not in _BEFORE_NAME and not before.endswith("-map")
+    return is_keyword and typed[-1].isalpha() and word.startswith(typed.lower())
