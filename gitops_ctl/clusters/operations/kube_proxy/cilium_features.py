@@ -125,9 +125,7 @@ def describe_blocking(features: Iterable[str], *, ignored: Collection[str]) -> s
 def list_start_failures(features: Collection[str]) -> list[str]:
     """Return a note for each of the `features` that a user must not ignore, because no agent would start."""
     names = dict.fromkeys(feature.name for feature in FEATURES if feature.stops_agents and feature.name in features)
-    return [
-        f"without the replacement, Cilium's agents do not start with {name}, even if it is ignored" for name in names
-    ]
+    return [f"without the replacement, Cilium's agents do not start where {name} is in effect" for name in names]
 
 
 def _find(settings: Callable[[CiliumFeature], Iterable[JsonValue]], version: tuple[int, ...] | None) -> tuple[str, ...]:

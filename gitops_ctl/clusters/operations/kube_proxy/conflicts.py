@@ -19,6 +19,8 @@ AGENT_OPTIONS: Final = {
     "bpf.masquerade": "enable-bpf-masquerade",
     "bpf.hostLegacyRouting": "enable-host-legacy-routing",
     "bpf.datapathMode": "datapath-mode",
+    "bpf.tproxy": "enable-bpf-tproxy",
+    "enableIPv4Masquerade": "enable-ipv4-masquerade",
     "bandwidthManager.bbr": "enable-bbr",
     "enableIPv4BIGTCP": "enable-ipv4-big-tcp",
     "enableIPv6BIGTCP": "enable-ipv6-big-tcp",
@@ -85,9 +87,16 @@ def _uses_bpf_host_routing(settings: Settings) -> bool:
     return settings["bpf.masquerade"] not in ("", "false") and settings["bpf.hostLegacyRouting"] != "true"
 
 
+def _may_choose_netkit(settings: Settings) -> bool:
+    """Return True if `auto` can mean netkit with the replacement; see canUseNetkit in pkg/datapath/connector/config.go."""
+    uses_iptables = settings["bpf.masquerade"] in ("", "false") and settings["enableIPv4Masquerade"] != "false"
+    is_veth = uses_iptables or "true" in (settings["bpf.hostLegacyRouting"], settings["bpf.tproxy"])
+    return settings["bpf.datapathMode"] == "auto" and not is_veth
+
+
 def _needs_bpf_host_routing(settings: Settings) -> bool:
-    mode = settings["bpf.datapathMode"]
-    may_run_netkit = mode.startswith("netkit") or (mode == "auto" and settings["kubeProxyReplacement"] == "true")
+    is_replaced = settings["kubeProxyReplacement"] == "true"
+    may_run_netkit = settings["bpf.datapathMode"].startswith("netkit") or (is_replaced and _may_choose_netkit(settings))
     tunings = ("bandwidthManager.bbr", "enableIPv4BIGTCP", "enableIPv6BIGTCP")
     return may_run_netkit or any(settings[name] == "true" for name in tunings)
 
@@ -109,8 +118,7 @@ def _starts_bpf_host_routing(settings: Settings) -> bool:
 
 
 def _may_start_netkit(settings: Settings) -> bool:
-    is_veth = settings["bpf.hostLegacyRouting"] == "true"
-    return settings["bpf.datapathMode"] == "auto" and settings["kubeProxyReplacement"] != "true" and not is_veth
+    return _may_choose_netkit(settings) and settings["kubeProxyReplacement"] != "true"
 
 
 def _binds_health_port(settings: Settings) -> bool:

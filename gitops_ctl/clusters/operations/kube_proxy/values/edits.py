@@ -5,10 +5,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
-from gitops_ctl.clusters.operations.kube_proxy.conflicts import format_value
+from gitops_ctl.clusters.operations.kube_proxy.conflicts import find_effective_name, format_value
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles
 from gitops_ctl.clusters.operations.kube_proxy.values.model import UNKNOWN_VALUE, CiliumDeployment, ValuesLayer
-from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_bool, get_object, get_str
+from gitops_ctl.core.json_fields import get_strings
+from gitops_ctl.core.json_value import JsonScalar, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.documents.edit.editor import (
     ABSENT,
     Absent,
@@ -140,6 +141,23 @@ class LayerStack:
         """Return the effective value of a dotted name in the layers that can be read, or None if none sets it."""
         values = (self._value(layer, name) for index, layer in enumerate(self._layers) if index not in self.unreadable)
         return next((value for value in values if not isinstance(value, Absent)), None)
+
+    @property
+    def mode_key(self) -> str:
+        """The name of the value that decides the mode: `extraConfig` overrides `kubeProxyReplacement`."""
+        return find_effective_name(KEY, self.lookup)
+
+    def find_agent_override(self) -> tuple[str, str] | None:
+        """Return the Helm value that gives the agents a mode past `cilium-config`, and that mode as text; else None."""
+        values = {name: self.lookup(name) for name in ("extraArgs", "extraEnv")}
+        for argument in reversed(get_strings(values, "extraArgs")):
+            flag, _, value = argument.partition("=")
+            if flag == "--kube-proxy-replacement":
+                return "extraArgs", value or "true"
+        for variable in reversed(get_objects(values, "extraEnv")):
+            if get_str(variable, "name") == "CILIUM_KUBE_PROXY_REPLACEMENT":
+                return "extraEnv", get_str(variable, "value", default=UNKNOWN_VALUE)
+        return None
 
     @property
     def has_host_ref(self) -> bool:
@@ -302,18 +320,18 @@ def compute_changes(
     changes: dict[ValuesLayer, dict[str, JsonScalar]] = {}
     kept: list[str] = []
     for_new_keys = target.kept_equal or target  # a single value has no room for another key
-    for key, value in desired.values.items():
+    values = {**desired.values}
+    values.setdefault(layers.mode_key, to_token(values[KEY]))
+    for key, value in values.items():
         setters = layers.setters(key)
-        current = setters[0].value if setters else ABSENT
-        if is_equivalent(current, value):
-            continue
-        if key in (HOST, PORT) and key not in desired.further and _keeps_host(layers, key, kept):
-            continue
         layer = target if key == KEY else setters[0].layer if setters else for_new_keys
-        changes.setdefault(layer, {})[key] = value
-        for other in setters:
-            if other.layer == layer.kept_equal and not is_equivalent(other.value, value):
-                changes.setdefault(other.layer, {})[key] = value
+        current = {setting.layer: setting.value for setting in setters}
+        places = [layer, *(other for other in current if other == layer.kept_equal)]
+        wrong = [place for place in places if not is_equivalent(current.get(place, ABSENT), value)]
+        if wrong and key in (HOST, PORT) and key not in desired.further and _keeps_host(layers, key, kept):
+            continue
+        for place in wrong:
+            changes.setdefault(place, {})[key] = value
     return changes, kept + _host_notes(layers, desired, changes)
 
 

@@ -188,6 +188,10 @@ class _Planner:
         if deployment.refusal[0]:
             raise self._error(*deployment.refusal, subject=deployment.file, extra=deployment.warnings)
         self._require_new_chart(deployment)
+        override = layers.find_agent_override()
+        if override and not is_equivalent(override[1], self._desired.values[KEY]):
+            message = f"{override[0]} of {deployment.title} overrides {KEY}; remove kube-proxy-replacement from it"
+            raise self._error("SetFlag", message, subject=deployment.file)
 
         target, rationale = self._choose_layer(deployment, layers)
         changes, kept = compute_changes(layers, self._desired, target)
@@ -321,11 +325,13 @@ class _Planner:
             *(partial(_look_up_patched, layers, patch) for patch in deployment.patched),
         ]
         features = dict.fromkeys(name for lookup in lookups for name in find_in_values(lookup, version=version))
-        is_off = is_equivalent(layers.lookup(KEY) or False, False)
+        is_off = is_equivalent(layers.lookup(layers.mode_key) or False, False)
         blocking = describe_blocking(features, ignored=self._desired.ignored_features)
         self._findings[:0] = list_start_failures(features)
         if blocking and not is_off:
-            hint = f"turn them off in an earlier commit; {_IGNORE_HINT}"
+            hint = "turn them off in an earlier commit"
+            if not list_start_failures(features.keys() - self._desired.ignored_features):
+                hint += f"; {_IGNORE_HINT}"
             raise ValuesRefused("FeatureNeedsReplacement", blocking, manual_steps=hint, subject=deployment.file)
         notes = [f"{text}; it may turn on features that need the replacement" for _, text in layers.unreadable.values()]
         return [describe_blocking(features, ignored=()), *notes] if features else notes

@@ -19,7 +19,7 @@ from gitops_ctl.clusters.operations.kube_proxy.conflicts import (
     is_in_group,
     list_possible_in_values,
 )
-from gitops_ctl.clusters.operations.kube_proxy.values.edits import HOST, KEY, PORT, DesiredValues, LayerStack
+from gitops_ctl.clusters.operations.kube_proxy.values.edits import HOST, PORT, DesiredValues, LayerStack
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, YamlDocument
 from gitops_ctl.clusters.operations.plan.versions import Triple, parse_version
 from gitops_ctl.core.json_value import JsonScalar, JsonValue
@@ -36,6 +36,7 @@ _KUBESPAN_ON: Final = re.compile(
 )
 _ONE_RELEASE: Final = re.compile(r"v?\d+\.\d+\.\d+")
 _DEFAULT_SERVICE_ADDRESS: Final = "10.96.0.1"
+_DATAPATH: Final = "bpf.datapathMode"
 _OPERATOR_NETWORK: Final = "operator.hostNetwork"
 
 
@@ -60,7 +61,7 @@ def find_needs(
         return needs
 
     # Offline, values that have the replacement usually belong to a cluster that has migrated. They only get notes.
-    is_migrated = desired.live_signs is None and is_equivalent(layers.lookup(KEY), True)
+    is_migrated = desired.live_signs is None and is_equivalent(layers.lookup(layers.mode_key), True)
     for found in _find_conflicts(repository, layers, desired, version=version):
         fix = found.conflict.fix
         is_certain = not _depends_on_unknown_version(found, version, desired)
@@ -78,6 +79,11 @@ def find_needs(
             needs.values[effective] = value if effective == name else to_token(value)
             needs.notes.append(text)
 
+    if layers.lookup(_DATAPATH) == "auto" and _DATAPATH not in needs.values and not is_migrated:
+        needs.notes.append(
+            f"{_DATAPATH}: auto is kept; with the replacement and BPF host routing, it can change the datapath under "
+            "running Pods, and the agents then do not start"
+        )
     _check_address(needs, layers, desired)
     return needs
 
@@ -91,7 +97,7 @@ def _find_conflicts(
     possible = in_values.union(desired.live_conflicts)
     evidence = _collect_evidence(repository, desired, possible)
     found = find_conflicts(possible, evidence, ignored=desired.ignored_features)
-    if is_equivalent(layers.lookup(KEY), True):
+    if is_equivalent(layers.lookup(layers.mode_key), True):
         return found  # whoever turned the replacement on has chosen its values
 
     # The cluster shows a choice in a layer that cannot be read here, such as a Secret.

@@ -9,6 +9,7 @@ from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFil
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import choose_deployment
 from gitops_ctl.clusters.operations.kube_proxy.values.model import CiliumDeployment, ValuesLocator, ValuesRefused
 from gitops_ctl.clusters.operations.model import Mode
+from gitops_ctl.documents.edit.editor import MaybeValue
 
 _ON: Final = frozenset({"true", "strict", "yes", "y", "on"})
 """Helm reads YAML 1.1, and charts before 1.14 say `strict`."""
@@ -36,7 +37,9 @@ def _is_set_elsewhere(deployment: CiliumDeployment) -> bool:
 
 
 def _read_layers(deployment: CiliumDeployment, layers: LayerStack) -> GitMode:
-    setters = layers.setters(KEY)
+    setters = layers.setters(layers.mode_key)
+    if override := layers.find_agent_override():
+        return _parse_mode(override[1], f"{override[0]} of {deployment.title}")
     if not setters:
         whole = (layer for layer in deployment.layers if layer.form != "single")
         if blocked := [message for _, message in map(layers.get_blocker, whole) if message]:
@@ -45,9 +48,19 @@ def _read_layers(deployment: CiliumDeployment, layers: LayerStack) -> GitMode:
 
     # A Secret above this layer rarely has the key. If it has, the same value here does no harm.
     layer = setters[0].layer
-    value = str(setters[0].value).strip().lower()
     if layer.blocked_reason:  # Git does not show the value, or the file is deployed from a tag
         return GitMode(detail=layer.blocked_message)
-    if "$" in value or "{" in value:
-        return GitMode(detail=f"{KEY} in {layer.file} is substituted later")
-    return GitMode(Mode.REPLACED if value in _ON else Mode.ENABLED, layer.file)
+    found = _parse_mode(setters[0].value, layer.file)
+
+    # The replacement counts as on only if it is so for each release of the tool.
+    rivals = [_parse_mode(other.value, "").mode for other in setters if other.layer == layer.kept_equal]
+    if found.mode is Mode.REPLACED and any(mode is not Mode.REPLACED for mode in rivals):
+        return GitMode(detail=f"{layer.description} and the inline values of {deployment.title} differ in {KEY}")
+    return found
+
+
+def _parse_mode(value: MaybeValue, place: str) -> GitMode:
+    text = str(value).strip().lower()
+    if "$" in text or "{" in text:
+        return GitMode(detail=f"{KEY} in {place} is substituted later")
+    return GitMode(Mode.REPLACED if text in _ON else Mode.ENABLED, place)

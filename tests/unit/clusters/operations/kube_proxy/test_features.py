@@ -56,6 +56,7 @@ def test_bbr_blocks_the_way_back_in_git_and_in_the_cluster():
     error = refused(repository, ENABLED)
 
     assert (error.reason, error.message.split()[-1]) == ("FeatureNeedsReplacement", "bandwidthManager.bbr")
+    assert "--ignore-feature" not in error.manual_steps
     ignoring = DesiredValues("enabled", ignored_features=("bandwidthManager.bbr",))
     assert planned(repository, ignoring).findings == error.findings != ()
     assert find_in_config(config, version=(1, 20, 6)) == ("bandwidthManager.bbr",)

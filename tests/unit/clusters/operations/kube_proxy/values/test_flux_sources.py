@@ -81,6 +81,42 @@ def test_an_inline_value_that_an_older_flux_prefers_is_edited_too():
     assert plan.warnings == ()
 
 
+def test_a_right_target_path_with_a_wrong_inline_value_is_not_done():
+    site = {"site.yaml": SITE.replace("false", "true")}
+    repository = build_repository(refer(), rest=f"{HOST}    kubeProxyReplacement: false", others=site)
+
+    plan = planned(repository)
+
+    assert list(diff(repository, plan.edits)) == ["cilium.yaml"]
+    assert [read_mode(repository), read_mode(after(repository, plan))] == [None, Mode.REPLACED]
+
+
+@pytest.mark.parametrize("value", ["true", "false"])
+def test_an_entry_of_extra_config_decides_and_is_edited(value):
+    rest = f"{HOST}    kubeProxyReplacement: {value}\n    extraConfig:\n      kube-proxy-replacement: 'false'"
+    repository = build_repository(rest=rest)
+
+    edited = after(repository, planned(repository))
+
+    values = yaml.safe_load(edited["cilium.yaml"])["spec"]["values"]
+    assert (values["kubeProxyReplacement"], values["extraConfig"]) == (True, {"kube-proxy-replacement": "true"})
+    assert [read_mode(repository), read_mode(edited)] == [Mode.ENABLED, Mode.REPLACED]
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "extraArgs: [--kube-proxy-replacement=false]",
+        "extraEnv: [{name: CILIUM_KUBE_PROXY_REPLACEMENT, value: 'false'}]",
+    ],
+)
+def test_an_option_of_the_agents_decides_and_is_refused(line):
+    repository = build_repository(rest=f"{HOST}    kubeProxyReplacement: true\n    {line}")
+
+    assert (refused(repository).reason, read_mode(repository)) == ("SetFlag", Mode.ENABLED)
+    assert planned(repository, ENABLED).edits
+
+
 def test_the_last_target_path_wins_also_over_a_later_file():
     site = f"{SITE}  values.yaml: |\n    kubeProxyReplacement: false\n"
     repository = build_repository(refer("a"), refer("b"), "{kind: ConfigMap, name: site}", others={"site.yaml": site})

@@ -64,6 +64,8 @@ def test_a_mere_mention_changes_nothing(other: str) -> None:
         (MASQUERADE, "bpf", {"masquerade": True, "hostLegacyRouting": True}),
         (f"{MASQUERADE}\n  hostLegacyRouting: false", "bpf", {"masquerade": True, "hostLegacyRouting": False}),
         (NETKIT, "bpf", {"masquerade": True, "datapathMode": "netkit"}),
+        ("bpf:\n  datapathMode: auto", "bpf", {"datapathMode": "auto"}),
+        ("bpf:\n  datapathMode: auto\nenableIPv4Masquerade: false", "bpf", {"datapathMode": "veth"}),
         (f"{MASQUERADE}\nenableIPv4BIGTCP: true", "bpf", {"masquerade": True}),
         (
             f"{AUTO}\n  hostLegacyRouting: false",
@@ -92,6 +94,7 @@ def test_the_datapath_auto_is_named_and_pinned_only_where_the_replacement_is_new
     replaced = {"values.yaml": f"kubeProxyReplacement: true\n{AUTO}\n".encode()}
 
     assert any(note.startswith("autoDatapath:") for note in planned(build_repository(AUTO)).warnings)
+    assert planned(build_repository("bpf:\n  datapathMode: auto")).findings[0].startswith("bpf.datapathMode: auto")
     assert edit_values(replaced, live_signs={})["bpf"] == {"masquerade": True, "datapathMode": "auto"}
     # Legacy host routing, which KubeSpan needs, would take netkit from the running Pods.
     with_kubespan = DesiredValues("replaced", live_signs=dict.fromkeys(("kubeSpan", "kubeSpanRouting"), "seen"))
