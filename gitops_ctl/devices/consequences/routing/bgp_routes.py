@@ -1,7 +1,7 @@
 """Spreads a prefix over the BGP sessions of one state. No best path is chosen, so each route is a candidate.
 
 A neighbor that is not managed announces what the sample shows. Without one, it is expected to announce a default route,
-and what the inbound filters name.
+and what the inbound filters name. FRR judges these rules in tests/peers/consequences/test_frr_bgp.py.
 """
 
 from collections import defaultdict
