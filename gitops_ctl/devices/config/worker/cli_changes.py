@@ -8,7 +8,6 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
-from gitops_ctl.devices.yang.encoding.tree import parse_stored
 from gitops_ctl.devices.yang.plan.overlay import UnmappedNode, find_node, find_trail, list_unmapped
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.schema import NodeId
@@ -150,8 +149,7 @@ def _join_values(node: ConfigNode) -> set[str]:
 def _list_values(node: ConfigNode, *, is_in_command: bool = False) -> Iterator[list[set[str]]]:
     """Yield each value of a node or of its command, as the words of each spelling. Secrets and booleans are left out."""
     if isinstance(node, UnmappedNode):
-        texts = (str(text).strip() for element in node.elements for text in parse_stored(element).itertext())
-        yield from ([_split_words(text)] for text in texts if text not in _WITHOUT_WORDS)
+        yield from ([_split_words(text)] for text in node.list_texts() if text not in _WITHOUT_WORDS)
     elif is_in_command or _is_one_command(node):
         for child in (*node.children.values(), *list_unmapped(node)):
             yield from _list_values(child, is_in_command=True)

@@ -4,6 +4,7 @@ from collections.abc import Container, Iterator, Sequence
 from copy import copy
 from typing import Final, TypeAlias
 
+from gitops_ctl.devices.yang.encoding.tree import parse_stored
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_record
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -27,6 +28,10 @@ class UnmappedNode(ConfigNode):
     @property
     def elements(self) -> list[bytes]:
         return (self.unmapped or {})[self.node_id[0]]
+
+    def list_texts(self) -> Iterator[str]:
+        """Yield the text of each element, and of all below it."""
+        return (str(text).strip() for element in self.elements for text in parse_stored(element).itertext())
 
 
 def list_unmapped(parent: ConfigNode) -> Iterator[UnmappedNode]:
