@@ -16,7 +16,12 @@ async def test_a_run_ends_with_the_configuration_that_it_found(netconfd):
 
     report = await write_to_server(netconfd.endpoint, "XE", ["prefix_lists"])
 
-    # netconfd has no operational state, and drops a rollback that meets a lock.
-    assert list_write_findings(report) == {"timer-state": "NotTried", "expiry-locked": "Fails"}
+    # netconfd has no operational state, and drops a rollback that meets a lock. A save needs its own option.
+    assert list_write_findings(report) == {
+        "timer-state": "NotTried",
+        "expiry-locked": "Fails",
+        "unsaved-flag": "NotTried",
+        "save": "NotTried",
+    }
     assert [report.results[name].verdict for name in ("import-plan", "table-prefix_lists")] == ["Holds", "Holds"]
     assert etree.tostring(netconfd.read()) == before

@@ -22,6 +22,10 @@ async def test_a_run_ends_with_the_configuration_that_it_found(netconfd):
         "expiry-locked": "Fails",
         "follow-up": "NotTried",
         "sync": "NotTried",
+        "sync-additions": "NotTried",
+        "sync-user": "NotTried",
+        "unsaved-flag": "NotTried",
+        "save": "NotTried",
     }
     assert [report.results[name].verdict for name in ("import-plan", "table-prefix_lists")] == ["Holds", "Holds"]
     assert etree.tostring(netconfd.read()) == before
