@@ -73,7 +73,7 @@ def list_hosts(consequences):
         if item.effect is Effect.MANAGEMENT_LOST:
             yield Host(item.device, OWN_PORT, MANAGEMENT)
         # Such hosts still reach their gateway. FRR judges what lies beyond it, in test_frr.py.
-        elif item.effect not in (Effect.TRAFFIC_LOST, Effect.ROUTE_OUT_LOST):
+        elif item.effect not in (Effect.TRAFFIC_LOST, Effect.ROUTE_OUT_LOST, Effect.SUBNETS_LOST):
             yield from (Host(item.device, port, item.vlan) for port in item.ports)
 
 
