@@ -47,7 +47,11 @@ def list_examples(text):
 
 @pytest.fixture(scope="module")
 def commands():
-    return dict(list_commands(main.cli))
+    commands = dict(list_commands(main.cli))
+    # Click keeps the help option of a command's first run. It lacks `-h` if an earlier test ran the command by itself.
+    for command in commands.values():
+        command._help_option = None
+    return commands
 
 
 @pytest.fixture
