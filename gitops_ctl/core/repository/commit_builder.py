@@ -175,7 +175,7 @@ def _put(store: ObjectStore, builder: pygit2.TreeBuilder, name: str, old: TreeEn
 def commit_files(  # noqa: PLR0913  each is a part of the commit
     store: ObjectStore,
     *,
-    base: str,
+    base: str | None,
     changes: Mapping[str, bytes | None],
     message: str,
     author: GitIdentity,
@@ -186,7 +186,7 @@ def commit_files(  # noqa: PLR0913  each is a part of the commit
 
     Args:
         store: receives the objects.
-        base: the only parent.
+        base: the only parent; None for a first commit.
         changes: new content by path; None removes the file.
         message: the full commit message.
         author: the author and committer.
@@ -197,12 +197,14 @@ def commit_files(  # noqa: PLR0913  each is a part of the commit
         Refused: a path or the identity is invalid.
         InternalError: nothing would change, or the stored commit is not the intended one.
     """
-    base_tree = store.links(base).tree
+    parents = (base,) if base else ()
+    base_tree = store.links(base).tree if base else EMPTY_TREE
     tree = write_tree(store, base_tree, changes)
     if tree == base_tree:
         raise InternalError("cannot create an empty commit")
     person = author.format(at)
-    head = b"tree %s\nparent %s\nauthor %s\ncommitter %s\n" % (tree.encode(), base.encode(), person, person)
+    links = f"tree {tree}\n" + "".join(f"parent {parent}\n" for parent in parents)
+    head = b"%sauthor %s\ncommitter %s\n" % (links.encode(), person, person)
     body = b"\n" + message.encode()
     signature = b""
     if signer is not None:
@@ -210,7 +212,7 @@ def commit_files(  # noqa: PLR0913  each is a part of the commit
         signature = b"gpgsig " + block + b"\n"
     commit = str(store.repository.odb.write(ObjectType.COMMIT, head + signature + body))
     written = store.commit(commit)
-    if written.tree != tree or written.parents != (base,) or written.payload != head + body:
+    if written.tree != tree or written.parents != parents or written.payload != head + body:
         raise InternalError("the stored commit differs from the intended one")
     return commit
 

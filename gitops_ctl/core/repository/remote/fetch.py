@@ -27,7 +27,7 @@ from gitops_ctl.core.repository.url import GitUrl, parse_url
 MIB: Final = 1024 * 1024
 MAX_REF_CHARACTERS: Final = 250
 
-_REF_PREFIXES: Final[dict[str, str]] = {"branch": "heads/", "tag": "tags/", "pull": ""}
+_REF_PREFIXES: Final[dict[str, str]] = {"branch": "heads/", "tag": "tags/", "pull": "", "notes": "notes/"}
 _INVALID_IN_REF: Final = re.compile(r"[\0-\x20\x7f~^:?*\[\\]|\.\.|@\{|^@$")
 
 _ERRORS: Final[dict[str, type[GitopsError]]] = {
@@ -78,13 +78,13 @@ class Credentials:
 
 @dataclass(frozen=True, slots=True)
 class Ref:
-    """A branch or tag by its short name, a pull request head such as `pull/7/head`, or a commit by its ID.
+    """A branch, tag or notes by short name, a pull request head such as `pull/7/head`, or a commit by its ID.
 
     Raises:
         Refused: REF_NOT_FOUND if the name is not a valid ref, such as a glob or revision expression.
     """
 
-    kind: Literal["branch", "tag", "pull", "commit"]
+    kind: Literal["branch", "tag", "pull", "commit", "notes"]
     name: str
 
     def __post_init__(self) -> None:
@@ -98,6 +98,10 @@ class Ref:
     @property
     def full(self) -> str:
         return self.name if self.kind == "commit" else f"refs/{_REF_PREFIXES[self.kind]}{self.name}"
+
+
+NOTES_REF: Final = Ref("notes", "gitops-ctl")
+"""Where the controller stores the approvals of merges."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -180,7 +184,7 @@ class FetchRequest:
 
 def _ref(kind: str, name: str) -> Ref:
     match kind:
-        case "tag" | "pull" | "commit":
+        case "tag" | "pull" | "commit" | "notes":
             return Ref(kind, name)
         case _:
             return Ref("branch", name)

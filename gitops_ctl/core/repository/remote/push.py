@@ -1,6 +1,7 @@
 """Push requests, results and safety checks.
 
-* One commit goes to one branch. A refspec is rejected if it forces, has no source, or targets the base branch.
+* One commit goes to one branch, or to the controller's own notes. A refspec is rejected if it forces, has no source, or
+  targets the base branch.
 
 * The remote branch must have the expected value at the time of the push, or nothing is sent.
 
@@ -17,7 +18,7 @@ from gitops_ctl.core.errors import BlockedError, Conflict, InternalError, Refuse
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.repository.remote.errors import sanitize
-from gitops_ctl.core.repository.remote.fetch import FetchRequest, Ref
+from gitops_ctl.core.repository.remote.fetch import NOTES_REF, FetchRequest, Ref
 
 ZERO_ID: Final = "0" * 40
 """The ID that a remote reports for a branch that does not exist."""
@@ -108,7 +109,7 @@ def _check_refspec(refspec: str, *, base: Ref) -> str:
         (refspec.startswith("+"), "it would force the update; branches only move under a lease"),
         (not source or not colon, "without a source it would delete the branch"),
         (not _COMMIT.fullmatch(source), "its source is not a full commit ID"),
-        (not target.startswith("refs/heads/"), "its target is not a branch"),
+        (not target.startswith("refs/heads/") and target != NOTES_REF.full, "its target is not a branch"),
         (target == base.full, "its target is the base branch, which only people may merge into"),
     )
     problem = next((detail for broken, detail in rules if broken), "")
