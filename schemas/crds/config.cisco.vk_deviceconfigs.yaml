@@ -1136,6 +1136,13 @@ spec:
                     type: array
                     description: Notes on the steps of the write, such as the temporary entries of a renumbered ACL, or entries
                       that IOS ignores.
+                  absentNodes:
+                    items:
+                      maxLength: 12
+                      type: string
+                    maxItems: 5000
+                    type: array
+                    description: Those of `grant.formerNodes` that the device does not have.
                 required:
                 - generation
                 - digest
@@ -1383,7 +1390,7 @@ spec:
                       required:
                       - commits
                       type: object
-                    maxItems: 4
+                    maxItems: 16
                     type: array
                     description: Each outage that holds the write, also while the reason is another, such as a device that
                       is off.
@@ -1534,6 +1541,14 @@ spec:
 
                       `Record`: it is judged from the commit that the device had. `Owner`: it also owns what the earlier object
                       owned.'
+                  formerNodes:
+                    items:
+                      maxLength: 12
+                      type: string
+                    maxItems: 5000
+                    type: array
+                    description: 'With `Owner`: hashes of the YANG paths that Git has removed from earlier specs. The worker
+                      looks for them.'
                 required:
                 - generation
                 - state

@@ -190,6 +190,35 @@ def test_without_a_record_only_a_disruptive_write_waits(site):
 
 
 @pytest.mark.slow
+def test_without_a_record_a_removed_value_is_named_only_where_a_switch_still_has_it(site):
+    site.commit(core=f"ntp server {SERVER}", access_1=f"ntp server {SERVER}")
+    site.run("follow")
+    site.run("pause", "core", "--reason", "night")
+    site.commit(core=f"no ntp server {SERVER}", access_1=f"no ntp server {SERVER}")
+    site.commit(core="ntp server 192.0.2.202")
+    site.list_waits()
+    site.system.stop_manager()
+    site.lose_records()
+    site.lose_copies()
+    site.delete(*SWITCHES)
+    site.system.start_manager()
+    site.system.wait(30)
+    site.run("resume", "core", "--yes")
+    assert (site.list_waits(), site.list_with_server(SERVER)) == ({"core": "Restored"}, {"core"})
+    verdict = site.read_statuses()["core"]["verdict"]
+    assert (verdict["ready"], SERVER in verdict["message"]) == ("False", True)
+
+    site.delete("core")
+    assert site.list_waits() == {"core": "Restored"}
+
+    # Declared again, the value is owned, and so a later commit removes it.
+    site.commit(core=f"ntp server {SERVER}")
+    assert site.list_waits() == {}
+    site.commit(core=f"no ntp server {SERVER}")
+    assert (site.list_waits(), site.list_with_server(SERVER)) == ({}, set())
+
+
+@pytest.mark.slow
 def test_the_record_is_made_from_the_status_and_follows_a_rename_and_a_retirement(site):
     site.system.stop_manager()
     site.lose_records()

@@ -43,7 +43,8 @@ MAX_PLAN_NOTES: Final = 20
 MAX_UNSAVED_CHANGES: Final = 20
 MAX_DECLARED_REMOVALS: Final = 500
 MAX_EARLIER_COMMITS: Final = 16
-MAX_PENDING_OUTAGES: Final = 4
+MAX_PENDING_OUTAGES: Final = MAX_EARLIER_COMMITS
+MAX_FORMER_NODES: Final = 5000
 MAX_COMMIT_RECORDS: Final = 20
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
@@ -88,6 +89,7 @@ Reason = Annotated[str, Field(max_length=128)]
 PathText = Annotated[str, Field(max_length=1024)]
 DriftValue = Annotated[str, Field(max_length=MAX_DRIFT_VALUE_LENGTH)]
 CliBlockName = Annotated[str, Field(min_length=1, max_length=253)]
+NodeHashes = Annotated[tuple[Annotated[str, Field(max_length=12)], ...], Field(max_length=MAX_FORMER_NODES)]
 SecretValueIds = Annotated[tuple[PathText, ...], Field(max_length=MAX_SECRET_REFS)]
 
 
@@ -164,6 +166,8 @@ class PublishedPlan(Model):
     """The first 10 things that keep this plan from being written, such as a missing Secret."""
     notes: Annotated[tuple[LongText, ...], Field(max_length=MAX_PLAN_NOTES)] | None = None
     """Notes on the steps of the write, such as the temporary entries of a renumbered ACL, or entries that IOS ignores."""
+    absent_nodes: NodeHashes | None = None
+    """Those of `grant.formerNodes` that the device does not have."""
 
 
 class GrantedConsent(Model):
@@ -303,6 +307,8 @@ class Grant(Model):
 
     `Record`: it is judged from the commit that the device had. `Owner`: it also owns what the earlier object owned.
     """
+    former_nodes: NodeHashes | None = None
+    """With `Owner`: hashes of the YANG paths that Git has removed from earlier specs. The worker looks for them."""
 
     def permits_write(self, generation: int) -> bool:
         """Return True if the worker may write `generation` to the device."""

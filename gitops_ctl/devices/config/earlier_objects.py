@@ -1,19 +1,24 @@
 """Asks Git what an earlier object of a device configuration may have written, where no status tells."""
 
-from collections.abc import Callable, Hashable, Iterator
-from typing import Any
+from collections.abc import Callable, Collection, Hashable, Iterator
+from dataclasses import replace
+from itertools import islice
+from typing import Any, Final
 
-from gitops_ctl.core.json_value import get_int
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_EARLIER_COMMITS
+from gitops_ctl.core.json_value import get_int, get_str
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig
+from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig, RemovedValue
 from gitops_ctl.devices.config.outages.files import FileCache, NetworkFiles
 from gitops_ctl.devices.config.outages.guard import OpenStore, get_version
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision
+
+_MAX_COMMITS_READ: Final = 10_000
 
 
 class EarlierObjects:
@@ -55,21 +60,25 @@ class EarlierObjects:
     def list_changes(
         self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig
     ) -> ChangesSinceRecord:
-        """Return what Git has changed since the commit that a device is taken to have."""
+        """Return what Git has changed since the commit that a device is taken to have, and has removed before it.
+
+        Without a record, that commit is only the newest one, and the device may have been held at an earlier spec.
+        """
         version = get_version(config, declared)
         base = config.base_commit
 
         def compare(files: NetworkFiles) -> ChangesSinceRecord:
-            had = files.find_version(base, version, tree=revision.tree)
-            if had is None:
-                return ChangesSinceRecord(is_base_unknown=True)
+            had = files.find_version(base, version, tree=revision.tree) if base else None
+            since = []
+            if had is not None:
+                # The record may lag behind, so the device can have each version between.
+                commits = list_file_commits(files.store, version.path, old=base, new=revision.commit)
+                found = filter(None, (files.find_version(commit, version, tree=revision.tree) for commit in commits))
+                since = [item for item in (had, *found) if files.compare(ConfigWrite(item, version)).changes_spec]
+            is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
 
-            # The record may lag behind, so the device can have each version between.
-            commits = list_file_commits(files.store, version.path, old=base, new=revision.commit)
-            found = filter(None, (files.find_version(commit, version, tree=revision.tree) for commit in commits))
-            others = [item for item in (had, *found) if files.compare(ConfigWrite(item, version)).changes_spec]
-            is_base_unknown = any(files.compare(ConfigWrite(had, item)).changes_spec for item in others)
-            removed = (key for item in others for key in _list_removed(files, ConfigWrite(item, version)))
+            earlier = islice(_list_enforced_versions(files, version, revision.commit), MAX_EARLIER_COMMITS)
+            removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version)
             return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)))
 
         return self._ask(revision, ("changes", version, base), compare)
@@ -113,14 +122,45 @@ def _has_earlier_spec(
     )
 
 
-def _list_removed(files: NetworkFiles, write: ConfigWrite) -> Iterator[str]:
-    """Yield the keys of the values that a write removes."""
-    # These load the YANG engine, which a manager seldom needs.
-    from gitops_ctl.devices.config.explain.device_diff import compare_specs  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
-    from gitops_ctl.devices.yang.data.tree import format_key  # noqa: PLC0415
+def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit: str) -> Iterator[ConfigVersion]:
+    """Yield the enforced versions before the one of `commit`, newest first. The others never owned a value."""
+    for _ in range(_MAX_COMMITS_READ):
+        links = files.store.links(commit)
+        if not links.parents or not files.store.contains(links.parents[0]):
+            return
+        commit = links.parents[0]
+        entry = find_entry(files.store, files.find_tree(commit), version.path)
+        if entry is not None and entry.id == version.blob:
+            continue
+        earlier = files.find_version(commit, version, tree=links.tree)
+        if earlier is None:
+            return
+        version = earlier
+        if get_str(files.read_object(version), "spec", "driftPolicy") == "revert":
+            yield version
 
-    diff = compare_specs(*(read_device_spec(files.read_object(version)) for version in write))
-    for change in diff.data.changes:
-        if change.operation == "remove":
-            yield format_key(change.entry or change.steps)
+
+def _list_removed(
+    files: NetworkFiles, earlier: Collection[ConfigVersion], version: ConfigVersion
+) -> Iterator[RemovedValue]:
+    """Yield the values of the earlier versions that `version` no longer mentions."""
+    if not earlier:
+        return
+
+    # These load the YANG engine, which a manager seldom needs.
+    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.drift_diff import DriftReader  # noqa: PLC0415
+    from gitops_ctl.devices.yang.data.tree import format_key  # noqa: PLC0415
+    from gitops_ctl.devices.yang.plan.former_nodes import hash_node_path  # noqa: PLC0415
+
+    new = read_device_spec(files.read_object(version))
+    reader = DriftReader(new.configuration, new.secrets, new.profile)
+    for item in earlier:
+        old = replace(read_device_spec(files.read_object(item)), id=new.id, device=new.device)
+        for diff in compare_fleets([old], [new], valid_files={new.file}):
+            for change in diff.changes:
+                # With a pointer, the data says that the node must be absent, and the plan shows it.
+                if change.operation == "remove" and not change.pointer:
+                    key = reader.name_place(change.path, value=change.observed)
+                    yield RemovedValue(format_key(key), hash_node_path(change.path))

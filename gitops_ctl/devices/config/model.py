@@ -98,7 +98,8 @@ class ConfigState:
         has_inherited: the worker has looked for what the earlier object owned.
         is_retry_requested: it is resumed, and somebody has asked to send a failed write again.
         is_base_unknown: an earlier object may have written another commit than `base_commit`.
-        left_values: the keys that Git has removed since that commit, and that no plan shows because nothing owns them.
+        former_nodes: `grant.formerNodes`.
+        left_values: the keys that Git has removed and the device may have. No plan shows them, as nothing owns them.
     """
 
     key: NamespacedName
@@ -140,6 +141,7 @@ class ConfigState:
     has_inherited: bool = False
     is_retry_requested: bool = False
     is_base_unknown: bool = False
+    former_nodes: tuple[str, ...] = ()
     left_values: tuple[str, ...] = ()
 
     @property
@@ -260,11 +262,18 @@ class AbsentConfig(NamedTuple):
     base: str
 
 
+class RemovedValue(NamedTuple):
+    """A value that Git has removed: its key in the data, and the hash of its YANG path, or "" if that has a secret."""
+
+    key: str
+    node: str
+
+
 class ChangesSinceRecord(NamedTuple):
-    """`ConfigState.is_base_unknown` and `left_values`, as Git tells them."""
+    """`ConfigState.is_base_unknown`, and the values of earlier specs that a device may still have, as Git tells them."""
 
     is_base_unknown: bool = False
-    removed: tuple[str, ...] = ()
+    removed: tuple[RemovedValue, ...] = ()
 
 
 class SeenCommit(NamedTuple):

@@ -20,6 +20,7 @@ from gitops_ctl.devices.config.plan.device_records import (
     find_record,
     lacks_status,
     list_lost_halts,
+    mark_removed_values,
     mark_resumed,
     may_store_later,
     resume_config,
@@ -109,22 +110,21 @@ class RecordKeeper:
             return self._judge_without_record
 
         is_released = grant is not None and (grant.restore, grant.commit) == ("Released", declaration.commit)
-        if config.has_lost_ownership and config.plan is not None and not is_released:
+        if config.resumes == "Owner" and not config.applied_commit and not is_released:
             return self._judge_without_ownership
         return None
 
     def _judge_without_record(self, config: ConfigState, declaration: DeclaredConfig) -> ConfigState:
         revision = self._deps.revisions.get(declaration.source) if declaration.source else None
         if revision is None or self._deps.earlier_objects.may_have_existed(revision, config, declaration):
-            return replace(mark_resumed(config, is_same_chassis=True), is_base_unknown=True)
-        return config
+            config = replace(mark_resumed(config, is_same_chassis=True), is_base_unknown=True)
+        return self._judge_without_ownership(config, declaration) if config.resumes == "Owner" else config
 
     def _judge_without_ownership(self, config: ConfigState, declaration: DeclaredConfig) -> ConfigState:
         revision = self._deps.revisions.get(declaration.source) if declaration.source else None
         if revision is None:
             return _drop_plan(config, declaration)
-        changes = self._deps.earlier_objects.list_changes(revision, config, declaration)
-        return replace(config, is_base_unknown=changes.is_base_unknown, left_values=changes.removed)
+        return mark_removed_values(config, self._deps.earlier_objects.list_changes(revision, config, declaration))
 
     def _find_absent(self, keys: Collection[NamespacedName]) -> dict[NamespacedName, AbsentConfig]:
         """Return those of the recorded configurations that Git declares, and note those that it does not."""

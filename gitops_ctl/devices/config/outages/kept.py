@@ -118,13 +118,13 @@ class KeptHolds:
     def _read_grants(self, judged: JudgedNetwork, members: Members) -> None:
         """Take the stored holds that the judge no longer finds. The ports of any device may have been their cause."""
         self._has_read_grants = True
+        ports = {(device, _PORTS) for device in judged.samples} if members else set()
         for config, _ in members:
             found = judged.holds.get(config.key.name)
             is_behind = bool(config.grant and config.grant.waits_behind)
             for stored in config.stored_outages:
                 if stored.lacks_sample or not (found and found.commits):
-                    ports = {(device, _PORTS) for device in judged.samples}
-                    held = self._held.setdefault(stored.commits, _HeldCommits(evidence=ports))
+                    held = self._held.setdefault(stored.commits, _HeldCommits(evidence=set(ports)))
                     held.holds[config.key.name] = OutageHold("", stored.commits, stored.consent, is_behind=is_behind)
 
 

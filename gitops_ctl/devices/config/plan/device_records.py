@@ -11,10 +11,10 @@ from typing import Any
 from msgspec import Struct, structs
 
 from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt, PendingOutage
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_FORMER_NODES, Grant, Halt, PendingOutage
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import GrantReason
-from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig
+from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig
 from gitops_ctl.devices.config.plan.halts import list_known_halts
 from gitops_ctl.devices.config.wait_reasons import needs_attention
 
@@ -83,6 +83,21 @@ def mark_resumed(config: ConfigState, *, is_same_chassis: bool) -> ConfigState:
     return replace(config, resumes="Owner" if is_same_chassis else "Record", plan=plan)
 
 
+def mark_removed_values(config: ConfigState, changes: ChangesSinceRecord) -> ConfigState:
+    """Return a configuration with the nodes that its worker has to look for, and the values that it did not rule out."""
+    nodes = dict.fromkeys(item.node for item in changes.removed if item.node)
+    asked = replace(config, former_nodes=tuple(nodes)[:MAX_FORMER_NODES])
+    if not config.has_lost_ownership or config.plan is None:
+        return asked
+
+    asked = replace(asked, is_base_unknown=config.is_base_unknown or changes.is_base_unknown)
+    if nodes and config.plan.absent_nodes is None:
+        return replace(asked, plan=None)
+    absent = set(config.plan.absent_nodes or ())
+    left = dict.fromkeys(item.key for item in changes.removed if item.node not in absent)
+    return replace(asked, left_values=tuple(left))
+
+
 def build_record(
     config: ConfigState, declaration: DeclaredConfig | None, earlier: DeviceRecord | None, *, deleted_at: str = ""
 ) -> DeviceRecord | None:
@@ -108,7 +123,7 @@ def build_record(
         source=source,
         file=file,
         device=config.device.name,
-        replacement=config.replacement if config.applied_commit else written_chassis,
+        replacement=config.replacement if config.applied_commit or config.resumes == "Owner" else written_chassis,
         is_held=config.grant is not None and config.grant.restore == "Held",
         outages=tuple(dict(outage.to_dict()) for outage in config.stored_outages),
         halts=tuple(dict(halt.to_dict()) for halt in halts),

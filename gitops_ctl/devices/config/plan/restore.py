@@ -66,8 +66,8 @@ def describe_restore_hold(config: ConfigState, declaration: DeclaredConfig) -> s
     if config.left_values:
         return (
             f"the record of what Git owns on the device is lost, and no write removes {format_list(config.left_values)}, "
-            f"which Git has removed since commit {config.base_commit[:12]}. Revert that, or else remove or keep these "
-            f"by hand and review the {counts.total} changes of the plan{blocks}, {ending}"
+            f"which Git has removed. Declare these again or remove them by hand, or else keep them and "
+            f"review the {counts.total} changes of the plan{blocks}, {ending}"
         )
     cause = "the restored backup does not know the latest writes"
     if _is_without_backup(config, declaration):

@@ -80,6 +80,7 @@ class GrantBuilder:
             halt=halt,
             restore=decide_restore_state(config, declaration),
             resumes=config.resumes,
+            former_nodes=config.former_nodes or None,
         )
 
     def _list_pending_outages(self, config: ConfigState, commit: str | None) -> tuple[PendingOutage, ...]:

@@ -18,7 +18,7 @@ from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.grant_reasons import format_consent_command
-from gitops_ctl.devices.config.model import get_rollback_advice
+from gitops_ctl.devices.config.model import get_rollback_advice, is_success
 from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason, TransactionReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved, is_save_due
 from gitops_ctl.devices.config.worker.model import MAX_RESENDS, Readiness, Trigger, build_blocker
@@ -202,7 +202,7 @@ def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
 def is_settled(status: IOSXEConfigStatus, generation: int) -> bool:
     """Return True if `status.outcome` says that this generation was applied to the device, or needed no change."""
     outcome = status.outcome
-    return outcome is not None and outcome.generation == generation and outcome.result in ("Applied", "Unchanged")
+    return outcome is not None and outcome.generation == generation and is_success(outcome)
 
 
 def describe_failure(outcome: Outcome, reference: str) -> Readiness:

@@ -418,6 +418,9 @@ class ConfigPipeline:
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
+        if nodes := store.former_nodes:
+            whole = await device.read(device.driver.select_all())
+            plan = plan.model_copy(update={"absent_nodes": await planner.list_absent(nodes, whole.payload)})
 
         declared_digest = digest_declared(comparison.changes)
         inputs = DecisionInputs(

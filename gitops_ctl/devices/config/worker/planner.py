@@ -54,6 +54,7 @@ from gitops_ctl.devices.yang.partial.losses import describe_losses, guard_plan
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.community_claims import claim_communities, select_former_claims
 from gitops_ctl.devices.yang.plan.diff import settle_ownership
+from gitops_ctl.devices.yang.plan.former_nodes import list_absent_nodes
 from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import (
     NodePath,
@@ -401,6 +402,12 @@ class ConfigPlanner:
         owned = self._read_ownership() if ownership is None else self._profile.dialect.read_ownership(ownership)
         inputs = (whole, self._release_moved_keys(owned), self._store.status.reported_lists or ())
         return await self._run_in_thread(lambda: find_declared(paths, self._plan(*inputs), self._profile))
+
+    async def list_absent(self, nodes: Sequence[str], whole: Payload | None) -> tuple[str, ...]:
+        """Return those of `grant.formerNodes` that a whole read lacks."""
+        return await self._run_in_thread(
+            lambda: list_absent_nodes(nodes, self._driver.parse(whole, self.mask, self._profile))
+        )
 
     async def hash_spec(self) -> str:
         """Return the digest of the spec's inline data, CLI blocks and removals, without the values of Secrets."""

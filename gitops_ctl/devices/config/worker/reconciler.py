@@ -221,7 +221,8 @@ async def _keeps_waiting(store: ConfigStore, schedule: ConfigSchedule) -> bool:
 
     One that is waiting for a grant gets the reason of the newest grant written into its status.
     """
-    if store.must_inherit:
+    plan = store.status.plan
+    if store.must_inherit or (store.former_nodes and plan is not None and plan.absent_nodes is None):
         schedule.unusable_secrets = None
         return False
 

@@ -10,6 +10,7 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, SecretValue
 from gitops_ctl.devices.access.secret_forms import decode_type_7
+from gitops_ctl.devices.config.model import is_success
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 TrackedValues = tuple[SecretValue, ...] | None
@@ -36,8 +37,7 @@ def compare_values(
     outcome = status.outcome
     earlier_version = outcome.secrets_version if outcome and outcome.generation == generation else ""
     is_any_new = not known and earlier_version not in ("", secrets_version)
-    is_settled = outcome is not None and outcome.result in ("Applied", "Unchanged")
-    has_all = not known and is_settled and earlier_version == secrets_version
+    has_all = not known and is_success(outcome) and earlier_version == secrets_version
 
     compared = {}
     for ref in refs:

@@ -149,6 +149,12 @@ class ConfigStore:
         return grant is not None and grant.resumes == "Owner" and not self.status.inherited
 
     @property
+    def former_nodes(self) -> tuple[str, ...]:
+        """The nodes of earlier specs that the manager asks for, because nothing tells whether the device has them."""
+        grant = self.status.grant
+        return (grant.former_nodes or ()) if grant is not None and not self.status.last_applied_hash else ()
+
+    @property
     def stored_attempt(self) -> str:
         return self._stored.attempt or ""
 

@@ -122,7 +122,7 @@ def a_full_config() -> dict[str, Any]:
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
         "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"])
         | {"harmless": True, "savesStartup": True, "blockers": [{"reason": "SecretMissing", "message": "create it"}]}
-        | {"newSecrets": ["enable/secret@2"]}
+        | {"newSecrets": ["enable/secret@2"], "absentNodes": ["0123456789ab"]}
         | {"notes": ["extended ACL EDGE is renumbered in 6 steps"]},
         "grant": {
             **verdict,
@@ -138,6 +138,7 @@ def a_full_config() -> dict[str, Any]:
             "newSecrets": ["enable/secret@2"],
             "restore": "Released",
             "resumes": "Owner",
+            "formerNodes": ["0123456789ab"],
             "earlierCommits": ["a" * 40],
             "commits": [{"commit": "a" * 40, "result": "Applied", "by": "b" * 40, "releasedBy": "c" * 40}],
             "releasedBy": "c" * 40,

@@ -5,10 +5,12 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts
+from gitops_ctl.devices.config.model import ChangesSinceRecord, RemovedValue
 from gitops_ctl.devices.config.plan.device_records import (
     build_record,
     find_record,
     list_lost_halts,
+    mark_removed_values,
     mark_resumed,
     may_store_later,
     resume_config,
@@ -102,6 +104,24 @@ def test_without_evidence_a_write_waits_for_a_consent_to_its_plan(plan, members,
     fleet.declare("a", allowed_halt=DIGEST)
     fleet.reconcile()
     assert fleet.grant("a").restore != "Held"
+
+
+@pytest.mark.parametrize(
+    ("nodes", "absent", "reason"),
+    [
+        (["a", "b"], ("a", "b"), "NoChanges"),
+        (["a", "b"], ("a",), "Restored"),
+        (["a", ""], ("a",), "Restored"),  # its path has a secret
+        (["a"], None, "PlanPending"),
+    ],
+)
+def test_a_removed_value_holds_the_switch_unless_the_worker_has_found_it_absent(nodes, absent, reason):
+    fleet = Fleet()
+    fleet.add("a", plan=a_plan(changes=0).model_copy(update={"absent_nodes": absent}), has_inherited=True)
+    changes = ChangesSinceRecord(removed=tuple(RemovedValue(f"key-{node}", node) for node in nodes))
+    fleet.configs["a"] = mark_removed_values(mark_resumed(fleet.configs["a"], is_same_chassis=True), changes)
+    assert fleet.reconcile() == [reason]
+    assert fleet.grant("a").former_nodes == tuple(filter(None, nodes))
 
 
 def test_only_a_successful_write_is_stored_later():
