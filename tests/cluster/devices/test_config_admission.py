@@ -109,5 +109,8 @@ def test_only_the_manager_writes_the_records_of_the_devices_and_no_other_config_
         return harness[role].apply(f"/api/v1/namespaces/{harness.namespace}/configmaps/{name}", body)
 
     assert [apply("manager", name).status for name in (DEVICE_RECORDS, "other")] in ([200, 403], [201, 403])
+
+    # The API server loads each policy by itself, and the fixture has waited for another one.
+    block_until(lambda: apply("admin", DEVICE_RECORDS).status == 403, timeout_s=30)
     refused = apply("admin", DEVICE_RECORDS)
     assert (refused.status, "gitops-ctl-status-writers" in refused.message) == (403, True)
