@@ -176,6 +176,8 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             require_leader=require_leader,
             deliveries=deliveries,
             find_stale_files=find_stale_files,
+            on_push=sources.request_poll,
+            on_pulls=proposals.enqueue_pulls,
         ),
     )
     deliveries.on_condition = sources.request_poll

@@ -11,6 +11,7 @@ from datetime import datetime
 from typing import Protocol
 
 from gitops_ctl.git.forge.model import (
+    ActivityMark,
     ForgeBranch,
     ForgeRepository,
     MergeState,
@@ -39,6 +40,10 @@ class ForgeAdapter(Protocol):
 
     async def get_branch(self, name: str) -> ForgeBranch | None:
         """Return the branch, or None if it does not exist."""
+        ...
+
+    async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
+        """Return marks of the latest pushes, reviews and merges. It is cheap enough to be called every few seconds."""
         ...
 
     async def find_open(self, head_branch: str, *, base: str) -> PullRequest | None:

@@ -82,8 +82,10 @@ def _is_reusable(response: HttpResponse, *, url: str) -> bool:
     if response.status != 200 or not (etag and etag.isascii() and etag.isprintable()):
         return False
     # A last page that is full keeps its ETag when a further page appears, and the stored `link` would hide that page.
-    size = parse_qs(urlsplit(url).query).get("per_page", [""])[0]
-    if not size.isdigit() or "next" in response.headers.get("link", ""):
+    # A request that names page 1 wants no further page.
+    query = parse_qs(urlsplit(url).query)
+    size = query.get("per_page", [""])[0]
+    if not size.isdigit() or query.get("page") == ["1"] or "next" in response.headers.get("link", ""):
         return True
     try:
         items = json.loads(response.body)

@@ -100,6 +100,22 @@ class PullRequest:
 
 
 @dataclass(frozen=True, slots=True)
+class ActivityMark:
+    """A trace of recent activity in a project. A mark that the last answer lacked means that something has happened.
+
+    Attributes:
+        value: only for comparing.
+        number: the pull request that it is about; 0 if the forge names none.
+        moves_branch: the branch that was asked about may have a new commit.
+    """
+
+    value: str
+    _: KW_ONLY
+    number: int = 0
+    moves_branch: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class QueuedMerge:
     """The commit `sha` that a merge queue has made of the pull request `number`, on top of `base_sha`."""
 

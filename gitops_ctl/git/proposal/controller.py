@@ -1,7 +1,7 @@
 """The Proposal controller: informers, work queue and event handlers.
 
-A Proposal is enqueued when it changes, when its GitSource's tip, accepted revision or spec changes, and periodically. The controller's own
-status writes enqueue nothing.
+A Proposal is enqueued when it changes, when its GitSource's tip, accepted revision or spec changes, when its pull request
+shows activity, and periodically. The controller's own status writes enqueue nothing.
 """
 
 from collections.abc import Callable, Iterable
@@ -12,7 +12,7 @@ from gitops_ctl.api.predicates import reconcile_triggers, strip_managed_fields
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_str
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
@@ -107,6 +107,14 @@ class ProposalController(ManagedController):
     def informer(self) -> Informer[JsonObject]:
         """The Proposal informer, which this controller runs."""
         return self._proposals
+
+    def enqueue_pulls(self, source: NamespacedName, numbers: frozenset[int]) -> None:
+        """Enqueue the Proposals of a GitSource that have one of these pull requests."""
+        for obj in self._list_proposals():
+            key = NamespacedName.from_object(obj)
+            own_source = NamespacedName(key.namespace, get_str(obj, "spec", "sourceRef", "name"))
+            if own_source == source and get_int(obj, "status", "number") in numbers:
+                self.queue.add(key)
 
     def _get_source(self, key: NamespacedName) -> JsonObject | None:
         source = self._sources.cache.get(key)

@@ -41,7 +41,6 @@ from gitops_ctl.lab.site.people import configure_checkout, open_forge, write_kub
 from gitops_ctl.lab.site.readiness import wait_until_ready
 from gitops_ctl.lab.site.repository import RELEASES, build_switches, build_team, write_site
 from gitops_ctl.lab.site.state import SIMULATORS, ReadySite, SiteDirectory
-from gitops_ctl.lab.site.webhook import relay_forge_events
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import hold_lock
 from gitops_ctl.server.supervisor import stop_process
@@ -86,7 +85,6 @@ async def _run(env: DemoEnvironment, site: SiteDirectory, *, has_queues: bool) -
     await start_worker(env, cluster, talos, talosconfig=machines.talosconfig(), namespace=DEVICE_NAMESPACE)
 
     forge = await open_forge(repository, cluster)
-    await relay_forge_events(env, repository, cluster.client)
     configure_checkout(repository.git, site, forge)
     await write_kubeconfig(site, cluster, talos)
     await wait_until_ready(cluster.client)

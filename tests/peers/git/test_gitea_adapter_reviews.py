@@ -1,5 +1,7 @@
 """Read reviews, branch protection and merges from a real Gitea."""
 
+from datetime import UTC, datetime, timedelta
+
 import pytest
 
 from gitops_ctl.git.forge.errors import Conflict
@@ -7,7 +9,7 @@ from gitops_ctl.git.forge.model import select_approvals, select_latest_reviews
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.gitea_adapter import Forge, adapter_of, described_by, forge_on
 from tests.support.git.forge.openapi import Interface
-from tests.support.waiting import block_until
+from tests.support.waiting import block_until, until
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
@@ -36,6 +38,38 @@ def protect(repo: GiteaRepo, **members: object) -> None:
     desired = {"rule_name": "main", "branch_name": "main", "enable_push": False, "required_approvals": 1, **members}
     output = repo.api("POST", "/branch_protections", desired)
     assert output.status == 201, output
+
+
+async def test_the_activity_shows_a_push_a_review_and_a_merge(forge):
+    marks = await forge.adapter.read_activity("main")
+
+    async def wait_for_news(number, *, moves_branch):
+        nonlocal marks
+
+        async def is_shown():
+            new = await forge.adapter.read_activity("main") - marks
+            return (number, moves_branch) in {(mark.number, mark.moves_branch) for mark in new}
+
+        await until(is_shown)
+        marks = await forge.adapter.read_activity("main")
+
+    forge.repo.push("main", {"first.yaml": "a: 1\n"})
+    await wait_for_news(0, moves_branch=True)
+    pr = await opened(forge)
+    await wait_for_news(pr.number, moves_branch=False)
+    forge.repo.push("main", {"second.yaml": "a: 1\n"})
+    await wait_for_news(0, moves_branch=True)
+    forge.repo.push(HEAD, {"third.yaml": "a: 1\n"})
+    await wait_for_news(pr.number, moves_branch=False)
+
+    # Gitea gives times in seconds.
+    updated = (await forge.adapter.get(pr.number)).updated
+    await until(lambda: datetime.now(UTC) > updated + timedelta(seconds=2))
+    marks = await forge.adapter.read_activity("main")
+    forge.repo.review(pr.number, APPROVER, "APPROVED")
+    await wait_for_news(pr.number, moves_branch=False)
+    forge.repo.merge(pr.number)
+    await wait_for_news(pr.number, moves_branch=True)
 
 
 async def test_reviews_in_neutral_words(forge):

@@ -10,10 +10,10 @@ Quirks, each observed on a real server:
 * `mergeable: false` can also mean that the server is still comparing.
 """
 
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Final, Literal
+from typing import ClassVar, Final, Literal
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Unavailable
@@ -81,6 +81,9 @@ class GiteaAdapter(GithubStyleAdapter):
         statuses="write access to the repository",
         user="the scope read:user",
     )
+    # A push, a review and a dismissal each add to the timeline, which sets `updated_at`: see `updateCommentInfos` in
+    # Gitea's models/issues/comment.go. The API has neither ETags nor a rate limit.
+    _LATEST_PULLS: ClassVar[Mapping[str, str]] = {"state": "all", "sort": "recentupdate", "limit": "5"}
     _dialect: Literal["gitea", "forgejo"] | None = None
 
     @property
@@ -179,6 +182,10 @@ class GiteaAdapter(GithubStyleAdapter):
         """Return `verified`, or the server's reason for not verifying the signature of a commit."""
         result = get_object((await self._get(f"/git/commits/{quote_segment(sha)}")).object, "commit", "verification")
         return "verified" if get_bool(result, "verified") else get_str(result, "reason", default="unverified")
+
+    def _get_push_mark(self, pull: JsonObject, branch: str) -> str:
+        # In any state, `base.sha` is the current tip: see `ToAPIPullRequests` in Gitea's services/convert/pull.go.
+        return get_str(pull, "base", "sha") if get_str(pull, "base", "ref") == branch else ""
 
     async def _detect_dialect(self) -> Literal["gitea", "forgejo"]:
         version = get_str((await self._rest.get("/version", permission=self._NEEDS.read)).object, "version")

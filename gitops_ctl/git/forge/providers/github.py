@@ -13,7 +13,7 @@ import re
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import replace
 from datetime import datetime
-from typing import Final, Literal
+from typing import ClassVar, Final, Literal
 
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_objects, get_str
@@ -89,6 +89,15 @@ class GithubAdapter(GithubStyleAdapter):
         statuses="commit statuses: write",
         user="a user's token",
     )
+    # While nothing changes, this costs none of the rate limit: see "Use conditional requests" in GitHub's "Best
+    # practices for using the REST API".
+    _LATEST_PULLS: ClassVar[Mapping[str, str]] = {
+        "state": "all",
+        "sort": "updated",
+        "direction": "desc",
+        "per_page": "5",
+        "page": "1",
+    }
 
     async def get_branch(self, name: str) -> ForgeBranch | None:
         response = await self._find(f"/branches/{quote_segment(name)}")
@@ -176,6 +185,10 @@ class GithubAdapter(GithubStyleAdapter):
             for obj in response.objects
             if (match := pattern.fullmatch(get_str(obj, "ref")))
         )
+
+    def _get_push_mark(self, pull: JsonObject, branch: str) -> str:
+        # `base.sha` does not follow the branch, but the repository has the time of its last push to any branch.
+        return get_str(pull, "base", "repo", "pushed_at")
 
     async def _list_statuses(self, sha: str) -> tuple[JsonObject, ...]:
         path = f"{self._root}/commits/{quote_segment(sha)}/status"

@@ -1,13 +1,15 @@
 """The part of GitHub's API that Gitea and Forgejo have copied."""
 
 from abc import abstractmethod
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from typing import ClassVar
 
 from gitops_ctl.core.errors import Conflict, Forbidden, Refused
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_objects, get_str
 from gitops_ctl.git.forge.comments import find_account, get_account
 from gitops_ctl.git.forge.model import (
+    ActivityMark,
     ForgeRepository,
     PullBase,
     PullComment,
@@ -26,11 +28,18 @@ class GithubStyleAdapter(RestAdapter):
     A project is below `/repos`, and the comments and labels of a pull request are those of an issue.
     """
 
+    _LATEST_PULLS: ClassVar[Mapping[str, str]]
+    """The query for the few pull requests, in any state, that were updated last."""
+
     def __init__(self, rest: RestClient, *, project: str) -> None:
         super().__init__(rest, project=project, root="/repos/" + "/".join(map(quote_segment, project.split("/"))))
 
     @abstractmethod
     def _parse_pull(self, obj: JsonObject) -> PullRequest: ...
+
+    @abstractmethod
+    def _get_push_mark(self, pull: JsonObject, branch: str) -> str:
+        """Return a value of a listed pull request that changes with each push to `branch`, or "" if it has none."""
 
     @abstractmethod
     async def _post_labels(self, pr: PullRequest, labels: tuple[str, ...]) -> None:
@@ -43,6 +52,22 @@ class GithubStyleAdapter(RestAdapter):
         return ForgeRepository(
             str(get_int(obj, "id")), full_name, get_str(obj, "default_branch"), archived=get_bool(obj, "archived")
         )
+
+    async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
+        """A push or a review moves a pull request to the top of the list. Only if that lacks the branch, it is read too."""
+        listed = (await self._get("/pulls", self._LATEST_PULLS)).objects
+        pushed = {value for obj in listed if (value := self._get_push_mark(obj, branch))}
+        if not pushed and (tip := await self.get_branch(branch)):
+            pushed = {tip.sha}
+
+        marks = {ActivityMark(value, moves_branch=True) for value in pushed}
+        for pr in map(self._parse_pull, listed):
+            if pr.state == "merged":
+                # A forge moves the branch before it records the merge, and the verifier waits for that record.
+                marks.add(ActivityMark(pr.merge_sha, number=pr.number, moves_branch=pr.base.branch == branch))
+            else:
+                marks.add(ActivityMark(f"{pr.state} {pr.head.sha} {pr.updated}", number=pr.number))
+        return frozenset(marks)
 
     async def get(self, number: int) -> PullRequest:
         return self._parse_pull((await self._get(f"/pulls/{number}")).object)

@@ -4,6 +4,7 @@ Quirks:
 
 * An approval names no commit, so its time is compared with that of the last push.
 * A commit's list of merge requests can be incomplete.
+* An approval within a minute of another update leaves `updated_at` as it is (app/models/concerns/throttled_touch.rb).
 * `locked` means open and merging, and a merge may land as a squash or rebase.
 * Setting a pending status again returns 400.
 * A status is a job of a pipeline. A merged results pipeline runs on a trial merge, not on the head.
@@ -37,6 +38,7 @@ from gitops_ctl.git.forge.comments import (
 )
 from gitops_ctl.git.forge.errors import PullRequestExists, RepositoryUnavailable
 from gitops_ctl.git.forge.model import (
+    ActivityMark,
     ForgeBranch,
     ForgeRepository,
     MergeState,
@@ -133,6 +135,14 @@ class GitlabAdapter(RestAdapter):
     async def get_branch(self, name: str) -> ForgeBranch | None:
         response = await self._find(f"/repository/branches/{quote_segment(name)}")
         return None if response is None else ForgeBranch(name, get_str(response.object, "commit", "id"))
+
+    async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
+        """Read the project's latest events (doc/api/events.md), which GitLab writes for each push, approval and merge.
+
+        There is none for a revoked approval, or for a push to a fork: see app/services/event_create_service.rb.
+        """
+        events = await self._get("/events", {"sort": "desc", "per_page": "10"})
+        return frozenset(_parse_event(obj, branch) for obj in events.objects)
 
     async def get(self, number: int) -> PullRequest:
         return _parse_pull(await self._get_merge_request(number))
@@ -363,6 +373,14 @@ class GitlabAdapter(RestAdapter):
 
     async def _put(self, pr: PullRequest, payload: JsonObject) -> PullRequest:
         return _parse_pull((await self._send("PUT", f"/merge_requests/{pr.number}", payload, self._NEEDS.pulls)).object)
+
+
+def _parse_event(obj: JsonObject, branch: str) -> ActivityMark:
+    number = get_int(obj, "target_iid") if get_str(obj, "target_type") == "MergeRequest" else 0
+    is_merge = get_str(obj, "action_name") == "accepted"
+    # One event without a ref stands for a push of many.
+    is_push = bool(get_object(obj, "push_data")) and get_str(obj, "push_data", "ref") in (branch, "")
+    return ActivityMark(str(get_int(obj, "id")), number=number, moves_branch=is_merge or is_push)
 
 
 def _parse_pull(obj: JsonObject) -> PullRequest:

@@ -11,6 +11,7 @@ from typing import Final, Protocol
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.git.forge.errors import HeadMissing, NotOffered
 from gitops_ctl.git.forge.model import (
+    ActivityMark,
     ForgeAccount,
     ForgeBranch,
     ForgeRepository,
@@ -63,6 +64,10 @@ class PlainAdapter:
     async def get_branch(self, name: str) -> ForgeBranch | None:
         sha = (await self._branches.tips()).get(name)
         return None if sha is None else ForgeBranch(name, sha)
+
+    async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
+        """Return nothing, because plain Git has no cheaper request than a poll."""
+        return frozenset()
 
     async def find_open(self, head_branch: str, *, base: str) -> PullRequest | None:
         tips = await self._branches.tips()

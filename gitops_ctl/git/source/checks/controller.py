@@ -1,7 +1,7 @@
 """The controller that posts commit statuses and pull request comments to the forge.
 
-A GitSource is enqueued when its commit status would change, when it accepts a new revision, and periodically to poll
-its open pull requests.
+A GitSource is enqueued when its commit status would change, when it accepts a new revision, when its forge shows
+activity, and periodically to poll its open pull requests.
 
 The controller shares the GitSource and Sync informers but has its own queue and workers, so a slow or unreachable forge
 never delays fetching or verification.
@@ -24,6 +24,7 @@ from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
 from gitops_ctl.git.source.checks.merge_methods import read_methods
 from gitops_ctl.git.source.checks.publisher import ChecksDependencies, ChecksIntervals, PullChecker
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
+from gitops_ctl.git.source.checks.watcher import ForgeWatcher
 from gitops_ctl.git.source.delivery import DeliveryJudge
 from gitops_ctl.git.source.resolved_files import FindStaleFiles
 from gitops_ctl.kube.client import KubeClient
@@ -45,6 +46,8 @@ class ChecksOptions:
         adapter: the adapter factory; by default it uses `http`.
         deliveries: tells whether a commit is delivered. With None, only the Syncs count.
         find_stale_files: compares the resolved files of an overtaken commit with its data.
+        on_push: is told of a GitSource whose branch may have moved.
+        on_pulls: is told of the pull requests of a GitSource that have had activity.
     """
 
     workers: int = 2
@@ -54,6 +57,8 @@ class ChecksOptions:
     intervals: ChecksIntervals | None = None
     deliveries: DeliveryJudge | None = None
     find_stale_files: FindStaleFiles | None = None
+    on_push: Callable[[NamespacedName], None] = lambda _source: None
+    on_pulls: Callable[[NamespacedName, frozenset[int]], None] = lambda _source, _numbers: None
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,9 +112,15 @@ class ChecksController(ManagedController):
             intervals=self._options.intervals or ChecksIntervals(),
             allow_file=self._options.allow_file,
         )
+        watcher = ForgeWatcher(client.clock, on_push=self._options.on_push, on_pulls=self._on_pulls)
         self.reconciler = ChecksReconciler(
-            deps, lookup=self._sources.cache.get, syncs=self._list_syncs, deliveries=self._options.deliveries
+            deps,
+            lookup=self._sources.cache.get,
+            syncs=self._list_syncs,
+            deliveries=self._options.deliveries,
+            watcher=watcher,
         )
+        builder.runs(watcher.run)
         builder.shares(self._sources, self._on_source_change, on_error=self.queue.add)
         builder.shares(self._syncs, self._on_sync_change, on_error=self._enqueue_all)
         super().__init__(builder.build(self.reconciler.reconcile))
@@ -123,6 +134,11 @@ class ChecksController(ManagedController):
             for key, obj in self._syncs.cache.items()
             if key.namespace == source.namespace and _get_source_name(obj) == source.name
         ]
+
+    def _on_pulls(self, source: NamespacedName, numbers: frozenset[int]) -> None:
+        self.reconciler.notice_pulls(source, numbers)
+        self._enqueue(source)
+        self._options.on_pulls(source, numbers)
 
     def _on_source_change(self, change: CacheChange[JsonObject]) -> None:
         old, new = (value or EMPTY for value in change.values)

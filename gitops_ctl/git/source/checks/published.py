@@ -1,6 +1,7 @@
 """What the manager has checked and posted for the open pull requests of one GitSource."""
 
 from dataclasses import dataclass, field
+from datetime import datetime
 
 from gitops_ctl.git.forge.model import StatusState
 from gitops_ctl.trust.verify.reviews import Review
@@ -23,6 +24,8 @@ class TrackedPull:
     """The state of one open pull request. `status` is None until there is something to say about its head."""
 
     inputs: CheckInputs = CheckInputs()
+    updated: datetime | None = None
+    """When the pull request was last updated, as of the last read of its reviews."""
     reviews_due_s: float = 0.0
     counts_reviews: bool = False
     status: tuple[StatusState, str] | None = None
@@ -37,12 +40,9 @@ class TrackedPull:
     check_due_s: float = 0.0
 
     def set_comment(self, text: str, state: StatusState) -> None:
-        """Queue a comment. It is due at once if the posted one contradicts `state`, except after a push that is not green."""
+        """Queue a comment. It is due at once if the posted one is about another head, or contradicts `state`."""
         self.comment = text
-        if self.commented is None:
-            return
-        old_head, old_state = self.commented
-        if state != old_state and (state == "success" or old_head == self.inputs.head):
+        if self.commented not in (None, (self.inputs.head, state)):
             self.comment_due_s = 0.0
 
 
@@ -54,6 +54,7 @@ class PublishedState:
         denied: the kinds of call whose denial was reported, and `project` if that is unavailable.
         base: the state of the base branch when `due_s` was set.
         methods: the merge methods that the forge offers.
+        noticed: the pull requests with activity since the last pass began; None if the project had none.
     """
 
     due_s: float = 0.0
@@ -62,6 +63,16 @@ class PublishedState:
     denied: set[str] = field(default_factory=set)
     methods: frozenset[str] = frozenset()
     methods_due_s: float = 0.0
+    noticed: frozenset[int] | None = None
+
+    def apply_noticed(self) -> None:
+        """Make a pass due if the project had activity, with the reviews of the pull requests that it was about."""
+        if self.noticed is None:
+            return
+        self.due_s = 0.0
+        for number in self.noticed & self.pulls.keys():
+            self.pulls[number].reviews_due_s = 0.0
+        self.noticed = None
 
     def request_poll(self) -> None:
         """Have the next pass read everything from the forge, and repeat the checks that could not run."""

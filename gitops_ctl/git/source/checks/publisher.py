@@ -2,8 +2,8 @@
 
 * The 50 most recently updated pull requests are checked, again when one of the `CheckInputs` changes.
 * A result that is out of date becomes `pending` before any new check starts.
-* The comment is created once and updated at most once a minute, unless it contradicts the status. Proposals
-  get only the status, unless the cluster could not be read.
+* The comment is created once and updated at most once a minute, unless the head is new or it contradicts the status.
+  Proposals get only the status, unless the cluster could not be read.
 * A failure that the head causes is reported as a diagnostic. Other failures are retried with backoff.
 * A missing permission is reported once per repository and does not stop other work.
 """
@@ -11,6 +11,7 @@
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from datetime import timedelta
 from functools import partial
 from typing import Final, Protocol
 
@@ -59,6 +60,7 @@ OWN_BRANCH_PREFIX: Final = "gitops-ctl/"
 _MAX_RETRY_S: Final = 3600.0
 _MAX_REREAD_S: Final = 300.0
 _POLL_S_PER_PULL: Final = 5.0
+_QUIET: Final = timedelta(minutes=2)
 _CHECKING: Final[tuple[StatusState, str]] = ("pending", "checking with the current base and reviews")
 _UNVERIFIED: Final[tuple[StatusState, str]] = ("pending", "waiting until the tip of the base branch is accepted")
 _HEAD_ERROR_CODES: Final = frozenset(
@@ -76,13 +78,17 @@ class PullChecker(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ChecksIntervals:
-    """The intervals between polls, tip statuses, comment edits, retries of a denied call, and repeated checks."""
+    """The intervals between polls, tip statuses, comment edits, retries of a denied call, and repeated checks.
+
+    `retry_s` is the wait before the first retry of a check that could not run.
+    """
 
     poll_s: float = 60.0
     status_s: float = 10.0
     comment_s: float = 60.0
     denied_s: float = 3600.0
     recheck_s: float = 3600.0
+    retry_s: float = 3.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,9 +262,18 @@ class PullRequestPublisher:
         intervals = self._deps.intervals
         pulls = self._published.pulls.values()
         delays = [intervals.poll_s, *self._list_comment_delays(pulls)]
+        delays += [max(intervals.retry_s, pull.check_due_s - self._now_s()) for pull in pulls if pull.failures]
         if not is_judged or any(pull.counts_reviews for pull in pulls):
             delays.append(max(intervals.status_s, len(pulls) * _POLL_S_PER_PULL))
         return min(delays)
+
+    def _compute_reviews_wait_s(self, pr: PullRequest) -> float:
+        """Return for how long the reviews of a pull request are not read again, unless it shows activity."""
+        intervals = self._deps.intervals
+        wait_s = max(intervals.status_s, len(self._published.pulls) * _POLL_S_PER_PULL)
+        # Soon after an update, GitLab shows no sign of a revoked approval.
+        is_quiet = self._deps.clock.wall() - pr.updated > _QUIET
+        return wait_s if is_quiet else min(wait_s, intervals.poll_s)
 
     def _now_s(self) -> float:
         return self._deps.clock.boot_s()
@@ -284,9 +299,10 @@ class PullRequestPublisher:
         """Make a check due if one of its inputs has changed, and take back the result of the last one."""
         is_new_head = pull.inputs.head != pr.head.sha
         reviews = pull.inputs.reviews
-        if is_new_head or self._now_s() >= pull.reviews_due_s:
+        if is_new_head or pr.updated != pull.updated or self._now_s() >= pull.reviews_due_s:
             reviews = await self._read_reviews(pr)
-            pull.reviews_due_s = self._now_s() + min(self._deps.intervals.status_s, self._deps.intervals.poll_s)
+            pull.updated = pr.updated
+            pull.reviews_due_s = self._now_s() + self._compute_reviews_wait_s(pr)
 
         if is_new_head:
             pull.status = pull.status_sent = None
@@ -342,7 +358,8 @@ class PullRequestPublisher:
 
     def _postpone(self, pr: PullRequest, pull: TrackedPull, message: str) -> None:
         pull.status = ("pending", "the check could not run, and is tried again; the manager's log has the cause")
-        self._schedule_retry(pull, cap_s=_MAX_RETRY_S)
+        # A forge can list a head a moment before Git serves it, so the first retry is soon.
+        self._schedule_retry(pull, cap_s=_MAX_RETRY_S if pull.failures else self._deps.intervals.retry_s)
         log.info("pull request not checked", source=str(self._revision.source), number=pr.number, error=message)
 
     def _schedule_retry(self, pull: TrackedPull, *, cap_s: float) -> None:

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.git.forge import credentials
@@ -31,6 +32,7 @@ from gitops_ctl.git.source.checks.publisher import (
     withdraw_results,
 )
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
+from gitops_ctl.git.source.checks.watcher import ForgeWatcher, WatchedBranch
 from gitops_ctl.git.source.delivery import DeliveryJudge
 from gitops_ctl.git.source.status import format_error
 
@@ -62,13 +64,20 @@ class ChecksReconciler:
     """Keeps a forge's statuses and comments up to date for a GitSource."""
 
     def __init__(
-        self, deps: ChecksDependencies, *, lookup: Lookup, syncs: SyncLookup, deliveries: DeliveryJudge | None = None
+        self,
+        deps: ChecksDependencies,
+        *,
+        lookup: Lookup,
+        syncs: SyncLookup,
+        deliveries: DeliveryJudge | None = None,
+        watcher: ForgeWatcher | None = None,
     ) -> None:
         """Create the reconciler. `lookup` returns a GitSource and `syncs` its Syncs, from the informer caches."""
         self._deps = deps
         self._lookup = lookup
         self._syncs = syncs
         self._deliveries = deliveries
+        self._watcher = watcher
         self._states: dict[NamespacedName, _ChecksState] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
@@ -79,13 +88,22 @@ class ChecksReconciler:
         Raises:
             GitopsError: the forge or API server is unreachable. Unsent updates are retried.
         """
+        try:
+            return await self._reconcile(key)
+        except GitopsError:
+            # The token may have been withdrawn. The next pass that reaches the forge starts the watch again.
+            self._stop_watch(key)
+            raise
+
+    async def _reconcile(self, key: NamespacedName) -> float | None:
         obj = self._lookup(key)
         source = parse_git_source(obj) if obj is not None else None
         if obj is None or source is None or not _is_enabled(source):
-            self._states.pop(key, None)
+            self.forget(key)
             return None
         state = self._get_state(key, source)
         self._notice_new_base(key, source, state.published)
+        state.published.apply_noticed()
         verdict = build_commit_status(obj, self._syncs(key))
         if state.merged is not None:
             verdict = await state.merged.assess(source, verdict)
@@ -94,6 +112,7 @@ class ChecksReconciler:
             return idle_s
         token = await credentials.read_forge_token(self._deps.client, source=source, apps=self._deps.apps)
         if not token or token == state.rejected_token:
+            self._stop_watch(key)
             return self._deps.intervals.denied_s
         ca = await credentials.read_ca_bundle(self._deps.client, source=source)
         adapter = self._deps.adapter(source, token, ca)
@@ -104,23 +123,39 @@ class ChecksReconciler:
             with discard_if_rejected(self._deps.apps, token):
                 project = await get_active_project(adapter)
             state.published.denied.discard(_PROJECT)
+            if self._watcher and source.spec.forge and source.spec.ref.branch:
+                forge = source.spec.forge
+                branch = WatchedBranch(forge.base_url, forge.project, source.spec.ref.branch, token, ca)
+                self._watcher.watch(key, branch, adapter)
             await self._post_verdict(writer, adapter, verdict, state=state)
             if state.merged is not None:
                 await state.merged.publish(writer, adapter)
             poll_in_s = await self._publish_checks(writer, adapter, source, project=project)
         except (TokenRejected, RepositoryUnavailable) as error:
+            self._stop_watch(key)
             return self._handle_access_error(obj, error, token=token, state=state)
         return self._compute_idle_s(state, verdict, poll_in_s=poll_in_s)
 
     def forget(self, key: NamespacedName) -> None:
         """Forget what was posted for a source, so that the next reconcile asks the forge."""
         self._states.pop(key, None)
+        self._stop_watch(key)
+
+    def notice_pulls(self, key: NamespacedName, numbers: frozenset[int]) -> None:
+        """Have the next reconcile list the pull requests, and read the reviews of these."""
+        if (state := self._states.get(key)) is not None:
+            state.published.noticed = numbers.union(state.published.noticed or ())
+
+    def _stop_watch(self, key: NamespacedName) -> None:
+        if self._watcher is not None:
+            self._watcher.forget(key)
 
     def _get_state(self, key: NamespacedName, source: GitSource) -> _ChecksState:
         spec = source.spec
         inputs = (source.metadata.uid, spec.url, spec.ref, spec.trust, spec.forge, spec.limits)
         state = self._states.get(key)
         if state is None or state.inputs != inputs:
+            self._stop_watch(key)
             state = self._states[key] = _ChecksState(inputs)
             if self._deliveries is not None:
                 state.merged = MergedCommits(key, self._deliveries, StaleCommits(key, self._deps))

@@ -82,6 +82,7 @@ class FakeGithub:
         self.address = interface.base
         self.full_name = "net/fabric"
         self.archived = False
+        self.pushed_at = _DAY.format(0, 0)
         self.permissions = {"admin": False, "push": True, "pull": True}
         self.branches = {"main": "b" * 40}
         self.protected: set[str] = set()
@@ -368,7 +369,7 @@ class FakeGithub:
                 "ref": pull.base,
                 "sha": self.branches.get(pull.base, "b" * 40),
                 "label": f"net:{pull.base}",
-                "repo": {"id": 7, "full_name": self.full_name},
+                "repo": {"id": 7, "full_name": self.full_name, "pushed_at": self.pushed_at},
             },
             "created_at": _DAY.format(0, 0),
             "updated_at": _DAY.format(pull.updated // 60, pull.updated % 60),

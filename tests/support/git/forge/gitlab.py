@@ -58,6 +58,7 @@ class FakeGitlab:
         self.access: int | None = 40
         self.branches = {"main": "b" * 40}
         self.requests: list[Request] = []
+        self.events: list[Tree] = []
         self.notes: dict[int, list[Tree]] = {}
         self.statuses: dict[str, list[Tree]] = {}
         self.parents: dict[str, list[str]] = {}
@@ -182,6 +183,15 @@ class FakeGitlab:
             "merge_method": "merge",
             "permissions": {"project_access": access, "group_access": None},
         }
+
+    def add_event(self, action: str, **members: Any) -> None:
+        """lib/api/entities/event.rb; the names of the actions are those of `action_name` in app/models/event.rb."""
+        self.events.append(
+            {"id": self._id(), "action_name": action, "target_type": None, "target_iid": None, **members}
+        )
+
+    def _events(self, _: Any, query: Mapping[str, str], __: Any) -> list[Tree]:
+        return sorted(self.events, key=lambda event: event["id"], reverse=query.get("sort") != "asc")
 
     def _branch(self, places: Mapping[str, str], *_: Any) -> Any:
         name = places["branch"]
@@ -376,6 +386,7 @@ _ROUTES = (
     (f"GET {_P}/repository/commits/:sha/merge_requests", "_requests_of"),
     (f"GET {_P}/repository/commits/:sha/statuses", "_statuses"),
     (f"POST {_P}/statuses/:sha", "_new_status"),
+    (f"GET {_P}/events", "_events"),
     (f"GET {_P}/merge_requests", "_list"),
     (f"POST {_P}/merge_requests", "_create"),
     (f"GET {_MR}", "_get"),

@@ -18,6 +18,7 @@ from gitops_ctl.core.repository.remote.transport import FetchRequest, Ref
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.model import (
+    ActivityMark,
     ForgeAccount,
     ForgeBranch,
     ForgeRepository,
@@ -67,12 +68,16 @@ class ChecksForge:
     base_changed_at: datetime | None = None
     read_tip: Callable[[str], str] = lambda _branch: ""
     methods: tuple[str, ...] = ()
+    activity: list[ActivityMark] = field(default_factory=list)
 
     async def read_methods(self, _source: object) -> tuple[str, ...]:
         return self.methods
 
     async def get_branch(self, name: str) -> ForgeBranch:
         return ForgeBranch(name, self.read_tip(name))
+
+    async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
+        return frozenset(self.activity)
 
     async def get(self, number: int) -> PullRequest:
         return next(pr for pr in self.pulls if pr.number == number)

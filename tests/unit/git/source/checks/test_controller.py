@@ -18,6 +18,7 @@ from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.http import ForgeHttpClient
+from gitops_ctl.git.forge.model import ActivityMark
 from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
 from gitops_ctl.git.source.checks.publisher import ChecksIntervals
 from gitops_ctl.git.source.controller import GitSourceController
@@ -118,6 +119,7 @@ async def running(directory: Path, forge: ChecksForge, stack: AsyncExitStack) ->
         allow_file=True,
         adapter=lambda _source, _token, _ca: cast("ForgeAdapter", forge),
         intervals=ChecksIntervals(status_s=0.05),
+        on_push=sources.request_poll,
     )
     places = SharedCaches(sources.informer, syncs, git, clones, revisions)
     tellings = ChecksController(manager, places, events=events, check=DirectCheck(), http=http, options=options)
@@ -164,5 +166,5 @@ async def test_sources_and_syncs_that_change_are_reported(tmp_path: Path, stack:
     await lab.admin.delete(f"{API}/syncs/site")
     await until(lambda: lab.verdict(lab.root) == ("success", "accepted; no Sync uses this source"))
     unsigned = lab.remote.commit({"clusters/a.yaml": config_map("a", v="9")})
-    lab.sources.request_poll(NamespacedName("lab", "network"))
+    lab.forge.activity.append(ActivityMark(unsigned, moves_branch=True))  # the interval is an hour
     await until(lambda: (lab.verdict(unsigned) or ("", ""))[0] == "failure")

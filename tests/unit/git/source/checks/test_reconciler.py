@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import replace
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
@@ -156,22 +157,64 @@ async def test_a_head_is_checked_again_on_a_new_base_and_under_a_new_spec(harnes
     assert checks(harness) == 3
 
 
-async def test_the_comment_is_updated_in_place_at_most_once_in_a_minute(harness: ChecksHarness) -> None:
+async def test_a_new_head_gets_its_comment_at_once_and_in_place(harness: ChecksHarness) -> None:
     harness.pace = replace(harness.pace, poll_s=10)
     harness.restart()
     harness.pull(1, GOOD, signer=harness.team["ann"])
     await harness.tell()
-    first = harness.forge.comments[1]
     harness.passes(20)
     head = harness.pull(1, BROKEN, signer=harness.team["ann"])
     assert await harness.tell() == pytest.approx(10)
-    assert harness.status_of(head) is not None, "the status does not wait"
-    assert harness.forge.comments[1] == first
-    harness.passes(40)
-    await harness.tell()
+    assert harness.status_of(head) is not None
     assert head in harness.forge.comments[1]
     assert harness.forge.writes.count("comment 1") == 2
     assert len(harness.forge.comments) == 1
+
+
+async def test_activity_is_answered_at_once_and_costs_no_reviews_of_other_pull_requests(harness: ChecksHarness) -> None:
+    for number in (1, 2):
+        harness.pull(number, GOOD, signer=harness.team["ann"])
+    await harness.tell()
+    harness.forge.calls.clear()
+    harness.teller.notice_pulls(KEY, frozenset({2, 9}))
+    await harness.tell()
+    await harness.tell()
+    assert harness.forge.calls == {"list_open": 1, "list_reviews": 1}
+
+    head = harness.pull(1, BROKEN, signer=harness.team["ann"])
+    harness.teller.notice_pulls(KEY, frozenset())
+    await harness.tell()
+    assert head in harness.forge.comments[1]
+
+
+async def test_a_push_during_a_check_is_not_lost(harness: ChecksHarness) -> None:
+    class PushDuringCheck(DirectCheck):
+        async def check(self, request: PullCheckRequest) -> PullReport:
+            if not self.orders:
+                harness.pull(2, GOOD)
+                harness.teller.notice_pulls(KEY, frozenset({2}))
+            return await super().check(request)
+
+    harness.check = PushDuringCheck(answer=PullReport())
+    harness.restart()
+    harness.pull(1, GOOD)
+    await harness.tell()
+    await harness.tell()
+    assert set(harness.forge.comments) == {1, 2}
+
+
+async def test_fifty_quiet_pull_requests_cost_a_dozen_reviews_a_minute(harness: ChecksHarness) -> None:
+    harness.check = DirectCheck(answer=PullReport(by_forge=True))
+    harness.restart()
+    harness.pull(1, GOOD)
+    quiet = replace(harness.forge.pulls[0], updated=harness.clock.wall() - timedelta(hours=1))
+    harness.forge.pulls = [replace(quiet, number=number) for number in range(1, MAX_PULLS + 1)]
+    harness.forge.read_tip = lambda _branch: "1" * 40  # not accepted, so that no check runs
+    for _ in range(60):
+        harness.teller.notice_pulls(KEY, frozenset())
+        await harness.tell()
+        harness.passes(10)
+    assert harness.forge.calls["list_reviews"] == 3 * MAX_PULLS, "after 0, 250 and 500 seconds"
 
 
 async def test_our_own_proposals_get_no_comment(harness: ChecksHarness) -> None:
@@ -318,7 +361,7 @@ async def test_a_head_that_moves_meanwhile_is_rechecked(harness: ChecksHarness) 
     assert checks(harness) == 0
     head = harness.remote.git("rev-parse", "refs/pull/1/head")
     harness.forge.pulls = [replace(pr, head=replace(pr.head, sha=head)) for pr in harness.forge.pulls]
-    harness.passes(61)
+    harness.passes(harness.pace.retry_s)
     await harness.tell()
     assert head in harness.forge.comments[1]
 
