@@ -37,7 +37,7 @@ def _describe_twin(step: NextStep, reason: str, obj: JsonObject) -> str:
             return f"to try the same again with kubectl: {command}"
         case ("gitops-ctl", "proposal", "reopen", *_):
             command = _format_annotate(namespace, f"prop/{name}", f"{ANNOTATION_REOPEN_AT}={_NEW_VALUE}")
-            return f"to reopen it with kubectl: {command}"
+            return f"an administrator can reopen it with kubectl: {command}"
         case ("gitops-ctl", "resume", *_) if reason == WRITES_PAUSED:
             sync = NamespacedName(namespace, name) if kind == SYNC.gvk.kind else get_owning_sync(obj)
             if sync is None:

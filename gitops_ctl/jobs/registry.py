@@ -64,7 +64,13 @@ KINDS: Final = (
         resources.TALOS_OPERATION, "clusters.operations", "OperationDescription", related=(resources.TALOS_CLUSTER,)
     ),
     RegisteredKind(resources.PROPOSAL, "git.proposal", "ProposalDescription"),
-    RegisteredKind(resources.DEVICE, "devices.config", "DeviceDescription", has_history=True),
+    RegisteredKind(
+        resources.DEVICE,
+        "devices.config",
+        "DeviceDescription",
+        related=tuple(resources.DEVICE_CONFIGS.values()),
+        has_history=True,
+    ),
     *(
         RegisteredKind(resource, "devices.config", "ConfigDescription", has_history=True, has_diff=True)
         for resource in resources.DEVICE_CONFIGS.values()

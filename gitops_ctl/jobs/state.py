@@ -4,10 +4,11 @@ import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
+from functools import cached_property
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.next_step import NextStep
-from gitops_ctl.kube.resources import Resource
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, Resource
 
 Key = tuple[str, str]
 """The namespace and the name of an object."""
@@ -38,6 +39,15 @@ class LiveObjects:
     def get_object(self, resource: Resource, namespace: str, name: str) -> JsonObject:
         """Return one object; empty if it does not exist or was not read."""
         return self.get_objects(resource).get((namespace, name), EMPTY)
+
+    @cached_property
+    def configs_by_device(self) -> Mapping[Key, list[JsonObject]]:
+        """The device configurations of all kinds, by the key of their CiscoDevice."""
+        index: dict[Key, list[JsonObject]] = {}
+        for resource in DEVICE_CONFIGS.values():
+            for (namespace, _), config in self.get_objects(resource).items():
+                index.setdefault((namespace, get_str(config, "spec", "deviceRef", "name")), []).append(config)
+        return index
 
 
 @dataclass(frozen=True, slots=True)

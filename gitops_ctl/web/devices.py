@@ -9,7 +9,7 @@ from typing import Any, Final
 from gitops_ctl.api.write_holds import HOLD_REASONS, WriteHold
 from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
-from gitops_ctl.devices.config.explain.summary import UNKNOWN_REACHABILITY
+from gitops_ctl.devices.config.explain.reachability import UNKNOWN_REACHABILITY
 from gitops_ctl.devices.config.job import find_write_hold
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.jobs.holds import HELD

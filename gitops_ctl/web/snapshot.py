@@ -76,8 +76,9 @@ class Snapshot(LiveObjects):
 
     @cached_property
     def links(self) -> Mapping[Key, Set[Key]]:
-        """The neighbors of each device, as the manager sees them when it plans waves."""
-        return {key: frozenset(peers) for key, peers in build_cabling(self.places, self.hostnames).links.items()}
+        """The neighbors of each device, by CDP and LLDP. A switch that is off keeps the cables that it had."""
+        cabling = build_cabling(self.places, self.hostnames, remembers=True)
+        return {key: frozenset(peers) for key, peers in cabling.links.items()}
 
     @cached_property
     def has_only_devices(self) -> bool:

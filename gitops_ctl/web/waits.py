@@ -36,6 +36,12 @@ def list_waits(snapshot: Snapshot) -> list[Wait]:
 def _ask_jobs(snapshot: Snapshot) -> Iterator[Wait]:
     for description, obj, verdict in judge_objects(snapshot, with_hidden=True):  # all that has a page
         item = snapshot.get_summaries(description.resource)[get_key(obj)]
+        if (
+            description.resource == resources.DEVICE
+            and not verdict.is_shown
+            and get_key(obj) in snapshot.configs_by_device
+        ):
+            continue  # its configuration has the card of a switch that does not answer
         for finding in filter(None, (*verdict.findings, find_undeclared_changes(item))):
             yield Wait(*(getattr(finding, part.name) for part in fields(finding)), item=item)
 
@@ -66,7 +72,11 @@ def _join_pull_requests(waits: list[Wait]) -> list[Wait]:
         subject = get_object(wait.item, "subject")
         target = rollouts.get(get_key(subject)) if get_str(subject, "kind") == resources.ROLLOUT.gvk.kind else None
         if target is not None and wait.steps and wait.steps[0].url:
-            text = f"Review and merge the pull request for {get_str(wait.item, 'purpose').partition('/')[0]}:"
-            joined[target] = replace(joined[target], steps=(replace(wait.steps[0], text=text), *joined[target].steps))
-            del joined[index]
+            steps = joined[target].steps
+            if get_str(wait.item, "phase") == "Open" and not wait.is_failure:
+                text = f"Review and merge the pull request for {get_str(wait.item, 'purpose').partition('/')[0]}:"
+                steps = (replace(wait.steps[0], text=text), *steps)
+            if wait.steps[0].url in (step.url for step in steps):  # the rollout names a declined one by itself
+                joined[target] = replace(joined[target], steps=steps)
+                del joined[index]
     return list(joined.values())

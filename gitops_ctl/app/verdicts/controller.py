@@ -15,7 +15,7 @@ import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_VERDICT, OUR_GROUPS, VERDICT_FIELD
 from gitops_ctl.api.summary import summarize
-from gitops_ctl.app.verdicts.caches import CachedKind
+from gitops_ctl.app.verdicts.caches import CachedKind, ConfigsByDevice
 from gitops_ctl.app.verdicts.crds import CRD_RETRY_S, CrdState, CrdStates
 from gitops_ctl.app.verdicts.plan import MAX_LAG_S, plan_delay_s
 from gitops_ctl.app.wiring.shared import SharedDependencies
@@ -82,6 +82,7 @@ class VerdictController(ManagedController):
         self._judged: dict[NamespacedName, JudgedObject] = {}
         self._unjudged: set[NamespacedName] = set()
         self._differs_since_s: dict[NamespacedName, float] = {}
+        self._configs = ConfigsByDevice()
         self._crds = CrdStates(shared.client)
         self.on_judged: Callable[[JudgedObject | None, JudgedObject], None] = lambda _old, _new: None
         """Gets each new verdict, with the one before it. It runs after the reconcile, which it cannot fail."""
@@ -191,7 +192,8 @@ class VerdictController(ManagedController):
         now = self._shared.client.clock.wall()
         if kind in _WORKER_KINDS and self._fleet is not None:
             obj = self._fleet.note_worker(obj, now)
-        return judge_object(registry.get_description(kind), obj, LiveObjects(now, self._kinds))
+        objects = self._configs.select(obj, self._kinds) if kind == DEVICE.gvk.kind else self._kinds
+        return judge_object(registry.get_description(kind), obj, LiveObjects(now, objects))
 
     def _can_judge(self, resource: Resource) -> bool:
         """Return True if the cache of a kind is current, and those of the Syncs and our related kinds have been listed."""
@@ -273,6 +275,11 @@ class VerdictController(ManagedController):
         # The verdict on an object also depends on its neighbors, such as that on a config on its controller.
         # Devices change too often for that, and an unfinished rollout is judged periodically.
         if resource == DEVICE:
+            return
+        if resource.gvk.kind in DEVICE_CONFIGS:
+            for device in self._configs.note_change(change):
+                if DEVICE.gvk.kind in self._kinds:
+                    self._enqueue(DEVICE.gvk.kind, device)
             return
         for kind in registry.KINDS:
             if resource in kind.related:

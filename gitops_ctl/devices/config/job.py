@@ -15,7 +15,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, ANNOTATION_MODEL,
 from gitops_ctl.api.summary import ObjectSummary
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import SyncHolds, WriteHold, get_owning_sync
-from gitops_ctl.core.conditions import get_condition, pluralize
+from gitops_ctl.core.conditions import format_list, get_condition, pluralize
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import (
     EMPTY,
@@ -27,14 +27,16 @@ from gitops_ctl.core.json_value import (
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
-from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
+from gitops_ctl.devices.config.explain.next_steps import build_enforce_step, build_revert
 from gitops_ctl.devices.config.explain.progress import ConfigProgress, DerivedReason, assess_progress
+from gitops_ctl.devices.config.explain.reachability import find_lost_contact
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.summary import summarize_config_state
 from gitops_ctl.devices.config.explain.verdict import PARTIAL, judge_device, list_foreign_steps
 from gitops_ctl.devices.config.grant_reasons import UNDO_REASONS, GrantReason
+from gitops_ctl.devices.config.outages.consent import list_consented
 from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by
+from gitops_ctl.devices.config.wait_reasons import Ender, is_ended_by, needs_attention
 from gitops_ctl.devices.model.apps import describe_hosting_risks
 from gitops_ctl.devices.model.handoff import describe_handoff_risks
 from gitops_ctl.devices.model.names import REGION, ZONE
@@ -47,7 +49,7 @@ from gitops_ctl.jobs.description import (
 )
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import NotifiedProblem, Topic
-from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress
+from gitops_ctl.jobs.state import CommitStage, Finding, LiveObjects, Progress, get_key
 from gitops_ctl.kube.resources import DEVICE, SYNC
 
 _STATUS_DRIFT_ENTRIES: Final = 5
@@ -82,6 +84,7 @@ class ConfigDescription(KindDescription):
             grant = LiveConfig(obj).grant
             holder = next(iter(grant.outage_commits or ()), "")
             yield replace(finding, commit=finding.commit or holder, offers_consents=not grant.waits_behind)
+        yield from _list_hidden_outages(LiveConfig(obj))
 
     def list_consents(self, obj: JsonObject, _live: LiveObjects) -> Iterable[DueConsent]:
         listed = LiveConfig(obj).grant.due_consents or ()
@@ -121,7 +124,8 @@ class ConfigDescription(KindDescription):
 class DeviceDescription(KindDescription):
     """Describes a CiscoDevice. `workflows.follow.devices` tells whether a change of it has arrived.
 
-    Only a device that has failed is shown: without a node worker, a configured device never becomes Ready.
+    Only a device that has failed is shown: without a node worker, a configured device never becomes Ready. One
+    that does not answer is not ready, but `status` and notifications tell of that by its configuration.
     """
 
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
@@ -143,6 +147,8 @@ class DeviceDescription(KindDescription):
     def assess_readiness(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         if _has_failed(obj):
             return self.summarize(obj, live)
+        if lost := find_lost_contact(obj, live.configs_by_device.get(get_key(obj), ())):
+            return {"ready": "False", "reason": lost.reason, "message": lost.message}
         message = "its configuration says whether the device answers and is in sync"
         return {"ready": "True", "reason": DerivedReason.REGISTERED.value, "message": message}
 
@@ -156,6 +162,20 @@ class DeviceDescription(KindDescription):
 
     def is_shown(self, obj: JsonObject, _live: LiveObjects) -> bool:
         return _has_failed(obj)
+
+
+def _list_hidden_outages(config: LiveConfig) -> Iterator[Finding]:
+    """Yield the outages that hold a write while its grant names another obstacle, such as a switch that is off."""
+    grant = config.grant
+    if grant.outage_commits or not needs_attention(grant.reason):
+        return
+    for outage in grant.pending_outages or ():
+        commits = format_list([commit[:12] for commit in outage.commits], limit=2)
+        lost = format_list(sorted(list_consented(outage.consent)), limit=3)
+        message = f"commit {commits} would cause an outage{f' ({lost})' if lost else ''}, and stays held"
+        revert = build_revert("To take back the commit with the outage:", outage.commits)
+        commit = next(iter(outage.commits), "")
+        yield Finding(GrantReason.CONSENT_REQUIRED.value, message, (revert,), commit=commit)
 
 
 def _has_failed(device: JsonObject) -> bool:

@@ -12,6 +12,7 @@ from gitops_ctl.core.json_value import (
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
 from gitops_ctl.devices.upgrades.explain.progress import CHECKS_FAILED, rollout_summary
 from gitops_ctl.devices.upgrades.explain.standing import (
+    DECLINED,
     RolloutStanding,
     decide_standing,
     describe_next_step,
@@ -117,21 +118,22 @@ def assess_rollout(obj: JsonObject) -> Progress:
 
 
 def add_pull_request(row: JsonObject, proposals: Iterable[JsonObject]) -> JsonObject:
-    """Return the row of a rollout, with `pullRequest` if an open one would approve its plan or continue it."""
+    """Return the row of a rollout, with `pullRequest` if an open one would approve its plan or continue it.
+
+    If a person has closed that one, the row has `declinedPullRequest`, and its message says so.
+    """
     namespace, name = get_key(row)
     purpose = _PURPOSES.get(decide_standing(row))
     if not purpose:
         return row
 
-    wanted = (namespace, f"{purpose}/{namespace}/{name}", "Open")
-    for proposal in proposals:
-        is_own = (
-            get_key(proposal)[0],
-            get_str(proposal, "spec", "reason"),
-            get_str(proposal, "status", "phase"),
-        ) == wanted
-        if is_own and not get_rejection(proposal) and (url := get_str(proposal, "status", "url")):
-            return {**row, "pullRequest": url}
+    wanted = (namespace, f"{purpose}/{namespace}/{name}")
+    own = (item for item in proposals if (get_key(item)[0], get_str(item, "spec", "reason")) == wanted)
+    urls = {get_str(item, "status", "phase"): get_str(item, "status", "url") for item in own if not get_rejection(item)}
+    if url := urls.get("Open"):
+        return {**row, "pullRequest": url}
+    if url := urls.get("Closed"):
+        return {**row, "declinedPullRequest": url, "message": f"{DECLINED}; {get_str(row, 'message')}"}
     return row
 
 

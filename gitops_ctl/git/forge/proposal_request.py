@@ -8,6 +8,7 @@ from gitops_ctl.api.names import ANNOTATION_WHY, API_VERSION
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.git.forge.file_edits import FileEdit, edit_to_json
 
@@ -90,6 +91,11 @@ def extract_desired(proposal: JsonObject) -> JsonObject:
         "metadata": {**kept, "annotations": {ANNOTATION_WHY: explanation}} if explanation else kept,
         "spec": get_object(proposal, "spec"),
     }
+
+
+def build_reopen_step(url: str) -> NextStep:
+    """Return the way to get a declined pull request back that needs no right in the cluster."""
+    return NextStep("To propose it again, press the forge's button Reopen on the pull request:", url=url)
 
 
 def get_rejection(proposal: JsonObject) -> str:

@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_cluster_step
-from gitops_ctl.git.forge.proposal_request import get_rejection
+from gitops_ctl.git.forge.proposal_request import build_reopen_step, get_rejection
 from gitops_ctl.jobs.description import (
     KindDescription,
     build_finding,
@@ -64,15 +64,24 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
     }
 
 
-def _list_proposal_findings(row: JsonObject) -> Iterator[Finding]:
+def _list_ways_back(row: JsonObject) -> tuple[NextStep, ...]:
+    """Return how to get a failed Proposal going again. An operator may not patch it, so the forge's way is first."""
     namespace, name = get_key(row)
+    words = ("proposal", "reopen", name)
+    if get_str(row, "phase") == "Closed" and (url := get_str(row, "url")):
+        return build_reopen_step(url), build_cluster_step("Or, as an administrator:", *words, namespace=namespace)
+    text = (
+        "Correct what the message names, or make the change in your own commit. An administrator can propose it again:"
+    )
+    return (build_cluster_step(text, *words, namespace=namespace),)
+
+
+def _list_proposal_findings(row: JsonObject) -> Iterator[Finding]:
     phase = get_str(row, "phase")
     if get_str(row, "reason") == ErrorCode.WOULD_BE_REJECTED.reason:
         yield build_finding(row, NextStep("Commit that change of the trust policy, and push."), is_failure=True)
     elif get_str(row, "ready") == "False":
-        text = "Correct what the message names. To propose the change again:"
-        step = build_cluster_step(text, "proposal", "reopen", name, namespace=namespace)
-        yield build_finding(row, step, is_failure=True)
+        yield build_finding(row, *_list_ways_back(row), is_failure=True)
     elif phase == "Open" and get_str(row, "url"):
         yield build_finding(row, NextStep("Review and merge the pull request:", url=get_str(row, "url")))
     elif phase == "Open":

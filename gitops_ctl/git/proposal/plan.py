@@ -32,7 +32,8 @@ DELETED = "BranchDeleted"
 OTHER_BASE = "OtherBase"
 REVERTED = "MergedButNotEffective"
 
-_REOPEN_HINT = "to propose it again, run `gitops-ctl proposal reopen` with the name of this Proposal"
+_REOPEN_HINT = "make the change in your own commit, or have an administrator run `gitops-ctl proposal reopen`"
+_BUTTON_HINT = "to get it back, press Reopen on the forge, after restoring its branch if that was deleted"
 _END_MESSAGES = {
     "withdrawn": "the change is no longer needed",
     "superseded": "a newer Proposal with the same purpose replaces it",
@@ -207,7 +208,7 @@ def _decide_closed(inputs: ProposalInputs, pull: ObservedPull) -> ProposalDecisi
             return _proceed(ProposalAction.PUSH_REOPEN)
         return ProposalDecision(ProposalAction.NEXT_BRANCH, "Pending", PENDING, "a user requested it again", declined)
     if _is_declined(inputs, declined):
-        return _report_declined(declined, cause=f"a user closed pull request {pull.number}")
+        return _report_declined(declined, cause=f"a user closed pull request {pull.number}", hint=_BUTTON_HINT)
     return ProposalDecision(
         ProposalAction.NEXT_BRANCH, "Pending", PENDING, "the change differs from the one that was declined", declined
     )
@@ -243,6 +244,8 @@ def _report_branch_deleted() -> ProposalDecision:
     return ProposalDecision(ProposalAction.NOTHING, "Open", DELETED, message)
 
 
-def _report_declined(digests: tuple[str, ...], *, cause: str = "a user declined this change") -> ProposalDecision:
-    message = f"{cause}, so it is not proposed again; {_REOPEN_HINT}"
+def _report_declined(
+    digests: tuple[str, ...], *, cause: str = "a user declined this change", hint: str = _REOPEN_HINT
+) -> ProposalDecision:
+    message = f"{cause}, so it is not proposed again; {hint}"
     return ProposalDecision(ProposalAction.NOTHING, "Closed", DECLINED, message, digests)

@@ -57,7 +57,7 @@ from gitops_ctl.kube.runtime.leader_election import LeadershipLost
 from gitops_ctl.kube.runtime.status import swap_status
 
 OPEN_POLL_S: Final = 60.0
-"""The maximum interval between polls of an open pull request. A new base tip enqueues it sooner."""
+"""The maximum interval between polls of an open or declined pull request. A new base tip enqueues it sooner."""
 
 IDLE_POLL_S: Final = 300.0
 DELETION_TIMEOUT_S: Final = 600.0
@@ -475,7 +475,8 @@ class ProposalReconciler:
             return None
 
     def _compute_requeue_s(self, proposal: Proposal, result: ProposalResult) -> float:
-        poll = OPEN_POLL_S if result.record.phase == "Open" else IDLE_POLL_S
+        # A person may reopen a declined pull request on the forge.
+        poll = OPEN_POLL_S if result.record.phase in ("Open", "Closed") else IDLE_POLL_S
         if not proposal.spec.expires:
             return poll
         remaining = (from_rfc3339(proposal.spec.expires) - self._deps.clock.wall()).total_seconds()

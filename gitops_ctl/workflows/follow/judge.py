@@ -15,12 +15,13 @@ from gitops_ctl.api.gitops.kinds import GitSource, Sync
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, VERDICT_FIELD
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
-from gitops_ctl.devices.config.explain.live_config import is_present
+from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.progress import assess_progress
+from gitops_ctl.devices.config.explain.reachability import assess_reachability
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs import registry
@@ -55,6 +56,9 @@ class WatchedConfig:
     owner: SyncOwner | None
     generation: int
     encoded: bytes
+    device: str
+    reachability: str
+    """`ready` of `assess_reachability`, on which the verdict of the CiscoDevice depends."""
     routine: JsonObject = field(default_factory=dict, compare=False)
     """The fields of the status that change without any progress of a commit."""
 
@@ -93,7 +97,11 @@ def trim_config(obj: JsonObject) -> WatchedConfig:
     encoded = msgspec.json.encode({**obj, **parts})
     routine = {name: value for name, value in get_object(obj, "status").items() if name in _ROUTINE_FIELDS}
     generation = get_int(obj, "metadata", "generation")
-    return WatchedConfig(ObjectId.from_object(obj), parse_owner(obj), generation, encoded, routine)
+    device = get_str(obj, "spec", "deviceRef", "name")
+    reachability = get_str(assess_reachability(LiveConfig(obj)), "ready")
+    return WatchedConfig(
+        ObjectId.from_object(obj), parse_owner(obj), generation, encoded, device, reachability, routine
+    )
 
 
 def trim_object(obj: JsonObject) -> JsonObject:

@@ -129,9 +129,7 @@ def _describe_proposal(proposal: JsonObject) -> str:
     if url and phase == "Merged":
         return f"{url} is merged; wait until your own tool, such as Flux or Argo CD, has deployed it"
     if url and phase == "Closed":
-        key = NamespacedName.from_object(proposal)
-        reopen = f"gitops-ctl proposal reopen {key.name} -n {key.namespace}"
-        return f"{url} was closed; open it again with `{reopen}`, or change the values yourself"
+        return f"{url} was closed; press its button Reopen on the forge, or change the values yourself"
     if url and phase != "Pending":
         return f"change the values yourself, since {url} was not merged ({phase})"
     if get_str(ready, "status") == "False":

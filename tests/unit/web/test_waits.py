@@ -11,7 +11,9 @@ from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.cli.main import cli
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION as QUEUE_CONDITION
 from gitops_ctl.core.next_step import FILE, NextStep
+from gitops_ctl.jobs.registry import get_description
 from gitops_ctl.jobs.state import get_key
+from gitops_ctl.jobs.verdict import judge_object
 from gitops_ctl.sync.prune.plan import format_consent_hint
 from gitops_ctl.web.snapshot import Snapshot
 from gitops_ctl.web.waits import list_waits
@@ -27,6 +29,7 @@ from tests.support.devices.upgrades.simulation.environment import RolloutSimulat
 
 COMMIT = "c" * 40
 UID = "0b1c2d3e-0000-4000-8000-123456789abc"
+OFF = "DeviceUnreachable"
 PULL = "https://git.example.net/net/fabric/pulls/7"
 
 
@@ -194,6 +197,34 @@ async def test_prepared_devices_wait_for_an_activation_and_after_a_cancel_for_th
         parse_command_line([times.get(word, word) for word in wait.steps[0].words[1:]])
         await harness.persons.ask(cancel=True)
     assert commands == [("rollout", "activate"), ("rollout", "invalidate")]
+
+
+def test_a_declined_pull_request_shows_on_its_rollout_with_the_way_back_on_the_forge():
+    rollout = unapproved()
+    subject = {"kind": rollout["kind"], "namespace": "team-a", "name": ROLLOUT}
+    proposal = failing(a_proposal(), "DeclinedByHuman", phase="Closed", url=PULL)
+    proposal["spec"] |= {"reason": f"rollout-approval/team-a/{ROLLOUT}", "subject": subject}
+
+    (wait,) = find_waits(rollout, proposal)
+    assert (wait.item["declinedPullRequest"], "pullRequest" in wait.item) == (PULL, False)
+    assert [step.url for step in wait.steps] == [PULL, ""]
+    for obj in (rollout, proposal):
+        live = Snapshot(datetime(2026, 11, 30, tzinfo=UTC), {"Proposal": {get_key(proposal): proposal}})
+        message = judge_object(get_description(obj["kind"]), obj, live).to_json()["message"]
+        assert ("Reopen" in message, PULL in message, "declined" in message) == (True, True, obj is rollout)
+
+
+def test_a_held_switch_that_is_off_shows_its_outage_too_and_its_device_adds_no_card():
+    held = config("Waiting", "DeviceBlocked", outcome={"generation": 1, "result": "Blocked", "reason": OFF})
+    held["status"]["conditions"] = [a_condition(status="False", reason=OFF)]
+    held["status"]["grant"]["pendingOutages"] = [{"commits": [COMMIT], "consent": "access-2:vlan-10; spec x; after y"}]
+    device = a_device(name=held["spec"]["deviceRef"]["name"])
+    device["metadata"]["namespace"] = "team-a"
+
+    off, outage = find_waits(held, device)
+    assert (off.reason, "may be off" in off.message) == (OFF, True)
+    assert (outage.reason, outage.commit, "access-2:vlan-10" in outage.message) == ("ConsentRequired", COMMIT, True)
+    assert outage.steps[0].words[:2] == ("git", "revert")
 
 
 def test_what_is_settled_waits_for_nothing():

@@ -6,11 +6,9 @@ from typing import Final
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
+from gitops_ctl.devices.config.explain.reachability import UNKNOWN_REACHABILITY, assess_reachability
 from gitops_ctl.devices.config.explain.verdict import DRIFTED, PARTIAL, DeviceVerdict, is_stale, judge_device
-from gitops_ctl.devices.config.reasons import TransactionReason
-from gitops_ctl.devices.config.wait_reasons import NOT_CONTACTED, REFUSALS
 
-UNKNOWN_REACHABILITY: Final[JsonObject] = {"ready": "neutral", "text": "unknown"}
 _SHOWN_FIELDS: Final = {
     "lastDeviceCheck",
     "deviceRelease",
@@ -63,7 +61,7 @@ def summarize_device_config(obj: JsonObject, *, now: datetime) -> JsonObject:
     """
     live = LiveConfig(obj)
     is_old = is_stale(live, now)
-    reachability = UNKNOWN_REACHABILITY if is_old else _assess_reachability(live)
+    reachability = UNKNOWN_REACHABILITY if is_old else assess_reachability(live)
     is_outdated = is_old or get_str(reachability, "ready") == "False"
     return {
         **{name: value for name, value in get_object(obj, "status").items() if name in _SHOWN_FIELDS},
@@ -71,19 +69,6 @@ def summarize_device_config(obj: JsonObject, *, now: datetime) -> JsonObject:
         "reachability": reachability,
         "pending": (_count_pending(live) or None) if is_outdated else _count_pending(live),
     }
-
-
-def _assess_reachability(live: LiveConfig) -> JsonObject:
-    reason = live.last_ready.reason
-    is_failed = live.status.phase == "Failed"
-    answer = "no" if reason == TransactionReason.MANAGEMENT_LOST else REFUSALS.get(reason)
-    if answer and not (is_failed and live.last_outcome.result == "RolledBack"):
-        return {"ready": "False", "text": answer}
-    is_compared = any(blocker.reason == reason for blocker in live.plan.blockers or ())
-    if not live.status.last_device_check or (reason in NOT_CONTACTED and not is_compared):
-        return UNKNOWN_REACHABILITY
-    # The status goes on reporting a failed write, whatever later connections find.
-    return {"ready": "neutral", "text": "at last check"} if is_failed else {"ready": "True", "text": "yes"}
 
 
 def _count_pending(live: LiveConfig) -> int | None:

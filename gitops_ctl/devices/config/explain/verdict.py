@@ -22,6 +22,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.next_steps import DeviceSteps
 from gitops_ctl.devices.config.explain.progress import WRITING_PHASES, DerivedReason, find_obstacle
+from gitops_ctl.devices.config.explain.reachability import MAY_BE_OFF
 from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.devices.config.objects import CHECK_TIME_REFRESH_S, OVERDUE_AFTER_S
 from gitops_ctl.devices.config.reasons import UNEQUAL_REASONS, ConfigReason, TransactionReason
@@ -139,6 +140,8 @@ def _assess_readiness(live: LiveConfig) -> DeviceVerdict:
     verdict = _assess_grant_and_worker(live)
     if verdict.reason == "LatestGenerationNotObserved":
         verdict = replace(verdict, message="the device has not been compared with its newest configuration yet")
+    if verdict.reason == TransactionReason.UNREACHABLE:
+        verdict = replace(verdict, message=f"{MAY_BE_OFF}: {verdict.message}")
     if verdict.ready == "True" and live.has_uncompared_secret:
         message = "a secret has a new value, and the network worker has not compared the device with it yet"
         verdict = DeviceVerdict("Unknown", DerivedReason.SECRET_PENDING.value, message)

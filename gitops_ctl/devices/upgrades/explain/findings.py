@@ -16,11 +16,13 @@ from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondi
 from gitops_ctl.devices.upgrades.explain.progress import CHECKS_FAILED
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.explain.standing import (
+    DECLINED,
     RolloutStanding,
     decide_standing,
     summarize_upgrade,
 )
 from gitops_ctl.devices.upgrades.plan.frozen import is_from_command, parse_frozen_rollout
+from gitops_ctl.git.forge.proposal_request import build_reopen_step
 from gitops_ctl.jobs.description import SIGN, build_finding
 from gitops_ctl.jobs.state import Finding, LiveObjects, get_key
 from gitops_ctl.kube import resources
@@ -45,7 +47,10 @@ def list_rollout_findings(obj: JsonObject, row: JsonObject, live: LiveObjects) -
         return
     awaits_repair = get_str(row, "phase") == "AwaitingApproval" and get_str(row, "reason") == CHECKS_FAILED
     if not awaits_repair and (steps := tuple(_list_decision_steps(first, inputs, row))):
-        yield Finding(first.reason, first.message, steps, since=since)
+        if url := get_str(row, "declinedPullRequest"):
+            yield Finding(first.reason, f"{DECLINED}; {first.message}", (build_reopen_step(url), *steps), since=since)
+        else:
+            yield Finding(first.reason, first.message, steps, since=since)
         return
     reason = get_str(row, "reason")
     message = get_str(row, "message")

@@ -11,6 +11,7 @@ from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.explain.progress import HEALTH_WAIT, is_held_by_budget
 
 _ACTIVE: Final = frozenset({"Admitted", "Running", "Soaking", "Cancelling"})
+DECLINED: Final = "its pull request was declined"
 
 
 class RolloutStanding(enum.StrEnum):
@@ -99,6 +100,8 @@ def describe_next_step(summary: JsonObject) -> str:
     silent = (item for item in held if get_str(item, "step") == "RebootTimeout")
     if step and (name := get_str(next(silent, {}), "device")):
         step += f"; if {name} is dead, `gitops-ctl device replace {name}` or `gitops-ctl device retire {name}` frees it"
+    if url := get_str(summary, "declinedPullRequest"):
+        return f"{DECLINED}, so press Reopen on {url} to get it back; or {step}"
     url = get_str(summary, "pullRequest")
     return f"have {url} reviewed and merged; or {step}" if url else step
 

@@ -12,6 +12,7 @@ from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.model.identity import choose_worker
 from gitops_ctl.devices.nodes.workers.plan import OWNED, PLANE_LABEL, SHARE_LABEL
 from gitops_ctl.kube import resources
+from tests.support.api.rollouts import a_device
 from tests.support.cluster.judging import JudgingManager, build_open_crd
 from tests.support.devices.config.configs import MOMENT
 from tests.support.simulation.loop import run_virtually
@@ -149,6 +150,66 @@ def test_a_dead_worker_shows_on_its_own_devices_and_to_every_reader_until_it_is_
         assert list_reasons() == ["InSync", "InSync"]
 
     run(list(configs.values()), steps)
+
+
+def a_switch(name, **sample):
+    device = a_device(name=name)
+    device["metadata"]["namespace"] = NAMESPACE
+    return {**device, "status": {"phase": "Ready", **({"healthObservation": {"network": sample}} if sample else {})}}
+
+
+def a_config_of(device, **status):
+    config = an_object("IOSXEConfig", lastDeviceCheck=MOMENT, **status)
+    config["metadata"]["name"] = f"{device}-base"
+    config["spec"]["deviceRef"]["name"] = device
+    return config
+
+
+def test_the_device_of_a_dead_switch_is_not_ready_until_it_is_back_and_keeps_its_phase(run):
+    dead, other = a_switch("dead"), a_switch("other")
+
+    async def steps(manager):
+        assert manager.read_columns(dead) == ("True", "Registered")
+        manager.put(a_config_of("dead", phase="Pending", conditions=[condition("False", "DeviceUnreachable")]))
+        await asyncio.sleep(15)
+        assert [manager.read_columns(obj) for obj in (dead, other)] == [
+            ("False", "DeviceUnreachable"),
+            ("True", "Registered"),
+        ]
+        assert manager.get(dead)["status"]["phase"] == "Ready"
+
+        manager.put(a_config_of("dead"))
+        await asyncio.sleep(15)
+        assert manager.read_columns(dead) == ("True", "Registered")
+
+    run([dead, other, a_config_of("dead"), a_config_of("other")], steps)
+
+
+def test_an_ordinary_change_does_not_write_the_device(run):
+    device = a_switch("sw")
+
+    async def steps(manager):
+        version = manager.get(device)["metadata"]["resourceVersion"]
+        for status in (WRITING, {}):
+            manager.put(a_config_of("sw", **status))
+            await asyncio.sleep(30)
+        assert manager.get(device)["metadata"]["resourceVersion"] == version
+
+    run([device, a_config_of("sw")], steps)
+
+
+def test_a_failed_sample_counts_only_where_no_configuration_tells(run):
+    failed = {"complete": False, "unknownReason": "no answer"}
+    devices = [
+        a_switch("alone", **failed),
+        a_switch("compared", **failed),
+        a_switch("gaps", **failed, interfaces=[{"name": "Gi1"}]),
+    ]
+
+    async def steps(manager):
+        assert [manager.read_columns(device)[0] for device in devices] == ["False", "True", "True"]
+
+    run([*devices, a_config_of("compared")], steps)
 
 
 def test_a_dead_worker_shows_on_its_telemetry(run):

@@ -85,10 +85,11 @@ def test_the_cause_is_shown_if_no_pull_request_can_be_opened():
     )
 
 
-def test_a_closed_pull_request_gets_the_command_that_opens_it_again():
+def test_a_closed_pull_request_gets_the_button_that_opens_it_again():
     proposal = {"metadata": {"namespace": "talos", "name": "north-values"}, "status": {"phase": "Closed", "url": URL}}
     progress = assess_migration(build_cluster(), build_operation("AwaitingCNIChange"), proposal)
-    assert "`gitops-ctl proposal reopen north-values -n talos`" in progress.next_step
+    assert URL in progress.next_step
+    assert "Reopen" in progress.next_step
 
 
 async def test_it_outlasts_an_outdated_pause_and_an_outage_and_prints_the_pull_request_once(monkeypatch):

@@ -17,6 +17,7 @@ from gitops_ctl.cli.main import cli, run
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.next_step import FILE
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.explain.reachability import MAY_BE_OFF
 from gitops_ctl.devices.config.explain.status_rows import summarize_config
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.job import format_config_details
@@ -127,7 +128,7 @@ def test_a_switch_that_is_off_has_the_same_message_with_a_commit_waiting():
     config = failing("DeviceBlocked", BLOCKED, outcome=outcome)
     config["status"]["grant"]["message"] = "DeviceUnreachable: refused"
     verdict = judge_device(config, now=NOW)
-    assert (verdict.reason, verdict.message) == ("DeviceUnreachable", "refused")
+    assert (verdict.reason, verdict.message) == ("DeviceUnreachable", f"{MAY_BE_OFF}: refused")
 
 
 @pytest.mark.parametrize("policy", ["revert", "report"])
