@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from itertools import product
 from typing import Final
 
 from gitops_ctl.core.ids import ObjectId
@@ -307,7 +308,9 @@ class InputHistoryReader:
         writers = evidence.inspection.authors if evidence and evidence.inspection else ()
         for commit in (*step.merged, step.tip):
             paths = self._list_own_changes(commit)
-            persons = self._verifier.list_persons(commit, near=step) if paths else ()
+            if not paths:
+                continue
+            persons = self._verifier.list_persons(commit, near=step)
             counted: dict[str, set[str]] = {}
             try:
                 if has_consents and persons:
@@ -316,9 +319,9 @@ class InputHistoryReader:
             except CommitRefused as error:
                 if policy.requires_review and error.details.needs_inspection:
                     persons = ()  # reviewers counted toward a threshold, and `require_evidence` asks for them
-            for path in paths:
-                consenters = tuple(counted.get(path, set()).difference(persons))
-                result.setdefault(path, []).append(InputChange(commit, persons, consenters, policy, writers))
+            for path, group in product(paths, self._list_responsible(commit, persons, step)):
+                consenters = tuple(counted.get(path, set()).difference(group))
+                result.setdefault(path, []).append(InputChange(commit, group, consenters, policy, writers))
         with suppress(CommitRefused):
             if approver := self._verifier.get_approval(step).find_signing_approver():
                 # The approver needs the authority too. One who was counted for a threshold is already a consenter.
@@ -326,6 +329,17 @@ class InputHistoryReader:
                     if not any(approver in change.consenters for change in changes):
                         changes.append(InputChange(step.tip, (approver,), (), policy))
         return result
+
+    def _list_responsible(self, commit: str, persons: tuple[str, ...], step: MainlineStep) -> list[tuple[str, ...]]:
+        """Return the groups of people of which each needs the authority for a commit whose principals are `persons`.
+
+        For a completing commit, each signer of the data needs it, as if they had written its files.
+        """
+        authors = self._verifier.find_data_authors(commit, step=step)
+        if authors is None:
+            return [persons]
+        signers = [(name,) for name in authors.signers]
+        return [*signers, persons] if authors.has_unsigned else signers
 
     def _list_own_changes(self, commit: str) -> set[str]:
         """Return the paths that a commit changes. For a merge, those in which it differs from a clean one."""

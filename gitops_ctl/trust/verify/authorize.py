@@ -28,6 +28,7 @@ class PolicyView:
         by_reviews: whether `persons` are reviewers.
         head: the commit that they reviewed; empty while the head of a squash is unknown.
         min_reviews: the number of reviews that is required even if the policy asks for fewer.
+        authors: the people whose reviews were left out, because they wrote the change.
     """
 
     policy: TrustPolicy
@@ -35,6 +36,7 @@ class PolicyView:
     by_reviews: bool = False
     head: str = ""
     min_reviews: int = 0
+    authors: tuple[str, ...] = ()
 
     @property
     def required_reviews(self) -> int:

@@ -5,6 +5,7 @@ parent. A parent below the pinned root was never verified, so the root's policy 
 
 The principal, whose roles are checked, is the signer. For a proposer's commit, it is the principal of the merge that
 brings it in. For a commit that the forge signed, it is the reviewers of the pull request (see `adoption`).
+A proposer's commit that writes the resolved files for other people's data has further rules (see `completion`).
 
 If the policy requires review, a first-parent commit must also be approved or a plain revert (see `second_person`).
 """
@@ -32,7 +33,7 @@ from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused, RuleDecision, VerifiedCommit, to_commit_error
-from gitops_ctl.trust.verify import adoption
+from gitops_ctl.trust.verify import adoption, completion
 from gitops_ctl.trust.verify.authorize import Authors, PolicyView, authorize_change
 from gitops_ctl.trust.verify.branch_update import authorize_merge_or_update
 from gitops_ctl.trust.verify.consent import ConsentContext, Introduction, find_consenting_people, is_uninterrupted
@@ -44,7 +45,7 @@ from gitops_ctl.trust.verify.forge_merge import (
 from gitops_ctl.trust.verify.merge_changes import list_merge_changes
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.reviews import list_reviewers
-from gitops_ctl.trust.verify.scope import Principal, VerificationScope
+from gitops_ctl.trust.verify.scope import DataAuthors, Principal, VerificationScope
 from gitops_ctl.trust.verify.second_person import StepApproval
 from gitops_ctl.trust.verify.signers import VerificationTimes, verify_signer
 
@@ -100,6 +101,8 @@ class CommitVerifier:
 
             # The policy from before the commit must allow those people every change.
             paths = self._list_path_changes(raw)
+            if principal.data_authors and len(raw.parents) > 1:
+                paths = completion.compare_with_main(self._store, raw, paths)
             reject_lookalikes(paths, policy_path=self.scope.policy_path)
             decisions = self._authorize_paths(raw, principal=principal, paths=paths, step=step)
 
@@ -140,10 +143,22 @@ class CommitVerifier:
         own = self._identify_signer(raw, step=step)
         if own.owner.kind is OwnerKind.FORGE and len(raw.parents) == 1:
             return self._find_adopters(own, raw, step=step)
+        if own.owner.kind is OwnerKind.PROPOSER and completion.is_marked(raw):
+            return self._build_completion_reader().build_principal(raw, own, step=step)
         if own.owner.kind is OwnerKind.PROPOSER:
             merger = self._find_merging_principal(raw.id, step=step)
             return replace(merger, owner=own.owner, fingerprint=own.fingerprint)
         return own
+
+    def _build_completion_reader(self) -> completion.CompletionReader:
+        return completion.CompletionReader(
+            self._store,
+            self._graph,
+            self.scope,
+            identify=lambda raw, step: self._identify_signer(raw, step=step),
+            get_principal=lambda raw, step: self._resolve_principal(raw, step=step),
+            list_changes=lambda raw, step: self._classify(self._list_path_changes(raw), step=step),
+        )
 
     def _find_adopters(self, own: Principal, raw: RawCommit, *, step: MainlineStep) -> Principal:
         """Return the reviewers as those who authorize a forge-signed non-merge commit, or `own` if they may not."""
@@ -238,14 +253,7 @@ class CommitVerifier:
         if self._is_allowed_by_fast_path(raw, principal=principal, paths=paths):
             return ()
 
-        main_policy = self.policies.get(step.first_parent)
-        changes = classify_changes(
-            self._documents,
-            paths,
-            policy_path=self.scope.policy_path,
-            policy=main_policy,
-            judges_removals=self.scope.are_removals_judged(step.tip),
-        )
+        changes = self._classify(paths, step=step)
 
         # The keys of a forge and of a proposer have further limits.
         if principal.is_adopted:
@@ -255,8 +263,20 @@ class CommitVerifier:
             return self._authorize_forge_merge(raw, changes=changes, step=step)
         if principal.owner.kind is OwnerKind.PROPOSER:
             self._require_proposer_paths(raw, step=step, changes=changes)
+        if principal.data_authors:
+            main_policy = self.policies.get(step.first_parent)
+            completion.require_authorized_authors(raw, principal, changes, step=step, policy=main_policy)
 
         return self._authorize_changes(raw, principal=principal, changes=changes, step=step)
+
+    def _classify(self, paths: Sequence[PathChange], *, step: MainlineStep) -> tuple[ClassifiedChange, ...]:
+        return classify_changes(
+            self._documents,
+            paths,
+            policy_path=self.scope.policy_path,
+            policy=self.policies.get(step.first_parent),
+            judges_removals=self.scope.are_removals_judged(step.tip),
+        )
 
     def _list_key_policies(self, raw: RawCommit, *, step: MainlineStep) -> tuple[TrustPolicy, ...]:
         """Return the policies that must list the signing key: a merged commit's parent's, then the main line's."""
@@ -322,7 +342,8 @@ class CommitVerifier:
             if not decisions and not any(view.policy.has_any_role(person) for person in view.persons):
                 raise _build_denial(raw.id, f"{', '.join(view.persons)} has no role in the policy")
 
-        if len(raw.parents) > 1 and changes:
+        # The second parent of a completing merge is on the main branch, whose policy has just been applied.
+        if len(raw.parents) > 1 and changes and not principal.data_authors:
             self._authorize_by_second_parent(raw, principal=principal, changes=changes, step=step)
         return tuple(decisions)
 
@@ -441,13 +462,15 @@ class CommitVerifier:
     def find_writers(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> frozenset[str]:
         """Return a set with the person responsible for a change in `commit`, or `{""}` if that is unknown.
 
-        For a non-merge commit that the forge signed, the set also has the authors of its pull request.
+        For a non-merge commit that the forge signed, the set also has the authors of its pull request. For a
+        completing commit, it has everyone who signed the data.
         """
         person = self.find_introducer(commit, near=near, change=change)
         if not person:
             return frozenset({""})
         principal = self.get_principal(commit, step=self._find_step(commit, near=near))
-        return frozenset((person, *adoption.require_inspection(principal, scope=self.scope).authors))
+        inspection = adoption.require_inspection(principal, scope=self.scope)
+        return frozenset((person, *principal.data_signers, *inspection.authors))
 
     def find_introducer(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> str:
         """Return the person responsible for a change in `commit`; "" if there is none or the signature is invalid.
@@ -465,6 +488,8 @@ class CommitVerifier:
             return ""
 
         adoption.require_inspection(principal, scope=self.scope)
+        if principal.data_signers:
+            return principal.data_signers[-1]
         if len(principal.persons) < 2:
             return next(iter(principal.persons), "")
 
@@ -486,6 +511,13 @@ class CommitVerifier:
             return self.get_principal(commit, step=self._find_step(commit, near=near)).persons
         except CommitRefused:
             return ()
+
+    def find_data_authors(self, commit: str, *, step: MainlineStep) -> DataAuthors | None:
+        """Return who changed the data of a completing commit; None for any other commit, or if a signature fails."""
+        try:
+            return self.get_principal(commit, step=step).data_authors
+        except CommitRefused:
+            return None
 
     def is_by_forge(self, commit: str) -> bool:
         """Return True if an accepted commit is a merge signed by a valid forge key, so it has no changes of its own."""

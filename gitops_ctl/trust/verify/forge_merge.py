@@ -58,6 +58,7 @@ def build_pending_reviews_error(
 def build_too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | None, commit: str) -> CommitRefused:
     """Return the rejection for a merge with fewer valid reviews than the policy requires."""
     left_out = describe_uncounted_reviews(evidence, policy=view.policy, head=view.head) if evidence else ()
+    left_out += tuple(f"{name}: is an author of this change" for name in view.authors)
     suffix = f"; not counted: {'; '.join(left_out[:_MAX_SHOWN])}" if left_out else ""
     pull = f"pull request {evidence.number}" if evidence and evidence.number else "the pull request"
     missing = view.required_reviews - len(view.persons)

@@ -49,6 +49,19 @@ class VerificationScope:
 
 
 @dataclass(frozen=True, slots=True)
+class DataAuthors:
+    """Who changed the data that a completing commit resolves.
+
+    Attributes:
+        signers: the people who signed such a change, earliest first.
+        has_unsigned: there is also a change that no person signed, such as an edit in the forge's web editor.
+    """
+
+    signers: tuple[str, ...]
+    has_unsigned: bool
+
+
+@dataclass(frozen=True, slots=True)
 class Principal:
     """The people who must be authorized for a commit.
 
@@ -58,6 +71,8 @@ class Principal:
         effective_commit: the commit that consents apply to: the commit itself, or the merge that brings in a proposer's
             or an adopted commit.
         is_adopted: the forge signed this non-merge commit, and the reviewers of its pull request answer for it.
+            A commit that completes such a commit is adopted too.
+        data_authors: set for a completing commit, whose `views` have only its approvers.
     """
 
     owner: KeyOwner
@@ -65,6 +80,11 @@ class Principal:
     views: tuple[PolicyView, ...]
     effective_commit: str
     is_adopted: bool = False
+    data_authors: DataAuthors | None = None
+
+    @property
+    def data_signers(self) -> tuple[str, ...]:
+        return self.data_authors.signers if self.data_authors else ()
 
     @property
     def persons(self) -> tuple[str, ...]:
@@ -73,4 +93,4 @@ class Principal:
     @property
     def names(self) -> frozenset[str]:
         """The names of the people who answer for the commit, in all policies. A renamed person has several."""
-        return frozenset(person for view in self.views for person in view.persons)
+        return frozenset(self.data_signers) or frozenset(person for view in self.views for person in view.persons)
