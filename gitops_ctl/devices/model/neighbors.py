@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.json_fields import get_strings
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_str
 
 DISCOVERY_SOURCES: Final = ("cdp", "lldp")
 """These protocols show a cable, and have no state."""
@@ -75,6 +75,12 @@ def read_aliases(device: JsonObject) -> DeviceAliases:
         serial=get_str(device, "spec", "physicalIdentity").lower(),
         addresses=(*select_addresses([get_str(device, "spec", "address")]), *get_strings(addressing, "addresses")),
     )
+
+
+def is_empty_sample(sample: JsonObject) -> bool:
+    """Return True for a sample of which nothing could be read. One that only has gaps still lists ports."""
+    has_content = get_list(sample, "interfaces") or get_list(sample, "neighbors")
+    return bool(sample) and not get_bool(sample, "complete") and not has_content
 
 
 def select_addresses(texts: Iterable[str]) -> tuple[str, ...]:

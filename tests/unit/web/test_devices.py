@@ -13,6 +13,7 @@ from gitops_ctl.web.waits import list_waits
 from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.api.rollouts import a_device
 from tests.support.devices.config.configs import MOMENT, a_checked_config, a_plan, an_outcome
+from tests.support.ui.campus import Campus
 
 NOW = from_rfc3339(MOMENT) + timedelta(minutes=65)
 LONG_AGO = to_rfc3339(NOW - timedelta(minutes=71))
@@ -148,3 +149,16 @@ def test_the_web_view_sees_an_overdue_write_and_not_its_token():
     trimmed = _trim(config)
     (row,) = build_device_rows(take_snapshot(trimmed)).values()
     assert (row.status["ready"], row.status["reason"], "token" in str(trimmed)) == ("False", "WriteOverdue", False)
+
+
+def test_a_switch_that_is_off_keeps_its_cables_although_no_neighbor_sees_it():
+    campus = Campus([("dist-1", "access-1"), ("dist-1", "access-2")])
+    for name, device in campus.devices.items():
+        sample = device["status"]["healthObservation"]["network"]
+        if name == "dist-1":
+            sample |= {"complete": False, "lastNeighbors": sample["neighbors"]}
+        sample["neighbors"] = []
+
+    devices = {("team-a", name): device for name, device in campus.devices.items()}
+    links = Snapshot(from_rfc3339(MOMENT), {"CiscoDevice": devices}).links
+    assert links["team-a", "dist-1"] == {("team-a", "access-1"), ("team-a", "access-2")}

@@ -3,10 +3,11 @@
 from collections.abc import Iterable
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.wait_reasons import NOT_CONTACTED, REFUSALS
+from gitops_ctl.devices.model.neighbors import is_empty_sample
 from gitops_ctl.jobs.state import Finding
 
 UNKNOWN_REACHABILITY: Final[JsonObject] = {"ready": "neutral", "text": "unknown"}
@@ -44,9 +45,3 @@ def find_lost_contact(device: JsonObject, configs: Iterable[JsonObject]) -> Find
         return None
     message = f"the last read of its ports failed, so it may be off: {get_str(sample, 'unknownReason')}"
     return Finding(TransactionReason.UNREACHABLE.value, message)
-
-
-def is_empty_sample(sample: JsonObject) -> bool:
-    """Return True for a sample of which nothing could be read. One that only has gaps still lists ports."""
-    has_content = get_list(sample, "interfaces") or get_list(sample, "neighbors")
-    return bool(sample) and not get_bool(sample, "complete") and not has_content

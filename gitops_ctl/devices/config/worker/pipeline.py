@@ -19,7 +19,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.driver import describe_unusable_driver
-from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason
+from gitops_ctl.devices.config.reasons import SECRET_REASONS, ConfigReason, TransactionReason
 from gitops_ctl.devices.config.unsaved import is_save_due
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.claims import may_need_claims, prepare_claims
@@ -130,6 +130,7 @@ class ConfigPipeline:
     async def _compare_and_write(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Compare the device with the spec, and write the difference if the manager's grant permits it."""
         is_requested = self._store.is_retry_requested
+        was_away = any(item.reason == TransactionReason.UNREACHABLE for item in self._store.status.conditions)
 
         # Read the device, plan, and decide.
         with device.read_routinely() if self._is_routine() else nullcontext():
@@ -137,6 +138,7 @@ class ConfigPipeline:
         if await self._retry_unverified(planner, check):
             check = await self._compare(device, planner, current={})
 
+        device.context.samples.note_answer(self._worker.clock.boot_s(), was_away=was_away)
         if is_requested:  # who asks may have changed a cable
             device.context.samples.add_by_user(self._worker.clock.boot_s())
 

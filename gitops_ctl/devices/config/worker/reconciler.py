@@ -141,7 +141,7 @@ class ConfigReconciler:
         return schedule
 
     def _take_login_failure(self, store: ConfigStore, schedule: ConfigSchedule) -> ConfigBlocked | None:
-        """Return why the history has lost a device that was last compared without trouble, once for each loss.
+        """Return why the history has lost a device that waits for its next comparison, once for each loss.
 
         It goes into the status as it is. One more login would only take time, or count towards locking the account.
         """
@@ -149,7 +149,10 @@ class ConfigReconciler:
         is_new = failure is not schedule.login_failure
         schedule.login_failure = failure
 
-        is_idle = schedule.due_s > 0 and store.status.phase in ("InSync", "Drifted")
+        # A held write waits for days, and its device is compared no more often than any other.
+        status = store.status
+        is_held = status.phase == "Pending" and not status.attempt and schedule.unusable_secrets is None
+        is_idle = schedule.due_s > 0 and (is_held or status.phase in ("InSync", "Drifted"))
         return failure if is_new and is_idle else None
 
     def _note_routine(self, store: ConfigStore, schedule: ConfigSchedule, stored_check: str | None) -> None:

@@ -1,4 +1,4 @@
-"""The samples that the worker asks for after a write."""
+"""The samples that the worker asks for after a write, and after an outage."""
 
 import pytest
 
@@ -24,3 +24,21 @@ def test_a_switch_is_sampled_again_after_a_rollback(tmp_path, monkeypatch, confi
         assert requested == expected
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_switch_that_missed_a_sample_is_sampled_with_its_neighbors_once_it_answers_and_only_once():
+    cable = {"id": "dist-1", "interface": "Te1/1/1", "source": "cdp"}
+    missed = {"complete": False, "lastNeighbors": [cable]}
+    far_ends = []
+    requests = SampleRequests()
+    requests.on_far_end = lambda neighbor: far_ends.append(neighbor.name)
+    requests.note_sample(0, old={"complete": True, "neighbors": [cable]}, new=missed)
+
+    requests.note_answer(100, was_away=False)
+    assert requests.get_seconds_left(100) == 0
+    for delay_s in NEW_LINK_DELAYS_S:
+        requests.note_sample(100 + delay_s, old=missed, new=missed)
+    assert far_ends == ["dist-1"] * len(NEW_LINK_DELAYS_S)
+
+    requests.note_answer(400, was_away=False)
+    assert requests.get_seconds_left(400) == float("inf")

@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.devices.worker.sample_requests import NEW_LINK_DELAYS_S, SampleRequests
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 
 pytestmark = pytest.mark.ci
@@ -33,6 +34,31 @@ def test_a_switch_that_loses_power_leaves_green_within_a_minute_each_time(tmp_pa
             rig.is_away = False
             await rig.wait_for_reason("InSync")
             await rig.clock.sleep(30)
+
+    run(tmp_path, scenario)
+
+
+def test_a_held_switch_that_loses_power_is_unreachable_within_a_minute_and_is_sampled_on_its_return(
+    tmp_path, monkeypatch
+):
+    requested = []
+    monkeypatch.setattr(SampleRequests, "add", lambda _self, _now_s, **options: requested.append(options["delays_s"]))
+
+    async def scenario(rig):
+        await start(rig)
+        held = {"state": "Waiting", "reason": "ConsentRequired"}
+        await rig.declare(build_vlans(10, 20), driftDetectInterval="2h", grant=held)
+        await rig.wait_for_reason("ConsentRequired")
+        for cycles in (1, 2):
+            await rig.clock.sleep(30)
+            rig.is_away = True
+            rig.switch.end_sessions()
+            await rig.wait_for_reason("DeviceUnreachable", within_s=60)
+
+            rig.is_away = False
+            await rig.wait_for_reason("ConsentRequired")
+            assert requested == [NEW_LINK_DELAYS_S] * cycles
+        assert rig.count_writes() == 0
 
     run(tmp_path, scenario)
 
