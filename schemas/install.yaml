@@ -756,6 +756,36 @@ spec:
                 - since
                 - configs
                 type: object
+              commits:
+                description: The results of the last 20 commits of the branch, newest first. Of a merge, only the merge commit
+                  is listed.
+                items:
+                  description: How far one commit got. A forge shows the same as the status `gitops-ctl/verdict`.
+                  properties:
+                    commit:
+                      description: ID of the commit.
+                      maxLength: 40
+                      minLength: 40
+                      pattern: ^[0-9a-f]{40}$
+                      type: string
+                    state:
+                      description: '`success` once all that the commit changes has the change. `failure` if it is rejected
+                        or has stopped.'
+                      enum:
+                      - pending
+                      - success
+                      - failure
+                      type: string
+                    message:
+                      description: The result in one line.
+                      maxLength: 1000
+                      type: string
+                  required:
+                  - commit
+                  - state
+                  type: object
+                maxItems: 20
+                type: array
               conditions:
                 description: Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still
                   applied.

@@ -182,6 +182,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     )
     deliveries.on_condition = sources.request_poll
     deliveries.on_progress = checks.queue.add
+    deliveries.get_stale_commits = checks.reconciler.get_stale_commits
     domains = prepare_domains(shared, scheduling, devices, rollouts or RolloutIntervals(), network)
     verdicts = VerdictController(shared, _list_caches(deliveries), sources, syncs, proposals)
     proposals.reconciler.store_verdict = verdicts.store_for_proposal

@@ -358,6 +358,20 @@ class StaleFiles(Model):
     """Their names."""
 
 
+MAX_COMMIT_RESULTS: Final = 20
+
+
+class CommitResult(Model):
+    """How far one commit got. A forge shows the same as the status `gitops-ctl/verdict`."""
+
+    commit: CommitId
+    """ID of the commit."""
+    state: Literal["pending", "success", "failure"]
+    """`success` once all that the commit changes has the change. `failure` if it is rejected or has stopped."""
+    message: LongText = ""
+    """The result in one line."""
+
+
 class GitSourceStatus(Model):
     """Progress of fetching and verification."""
 
@@ -375,6 +389,8 @@ class GitSourceStatus(Model):
     rejected: RejectedCommit | None = None
     restored: RestoreRecord | None = None
     stale_files: StaleFiles | None = None
+    commits: Annotated[tuple[CommitResult, ...], Field(max_length=MAX_COMMIT_RESULTS)] = ()
+    """The results of the last 20 commits of the branch, newest first. Of a merge, only the merge commit is listed."""
     conditions: Conditions = ()
     """Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still applied."""
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
 from gitops_ctl.api.fields import find_condition
+from gitops_ctl.api.gitops.git_source import CommitResult
 from gitops_ctl.api.gitops.kinds import GitSourceStatus
 from gitops_ctl.api.names import DELIVERED
 from gitops_ctl.core.conditions import Condition
@@ -31,6 +32,7 @@ class Delivery:
         text: one line. It has no counter while the state is `pending`, because forges limit a commit's statuses.
         comment: Markdown for the pull request; empty if there is nothing to report.
         is_final: the result cannot change any more.
+        lacking: the kind, namespace and name of each object at which this very commit is waited for.
     """
 
     state: StatusState
@@ -38,14 +40,16 @@ class Delivery:
     comment: str = ""
     has_devices: bool = False
     is_final: bool = False
+    lacking: frozenset[tuple[str, str, str]] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
 class SourceDelivery:
-    """The condition Delivered of a GitSource at `revision`; None if the source has only plain objects."""
+    """The condition Delivered of a GitSource at `revision`, or None with only plain objects, and `status.commits`."""
 
     revision: str
     condition: Condition | None
+    commits: tuple[CommitResult, ...] = ()
 
 
 DeliveryLookup: TypeAlias = Callable[[NamespacedName], SourceDelivery | None]
@@ -85,5 +89,10 @@ def select_condition(
 
 def build_waiting_condition(revision: str) -> Condition:
     """Return the condition for a revision in progress. It has no counter, so progress causes no write."""
-    message = f"{revision[:12]}: in progress; `gitops-ctl status` shows each device"
+    message = name_commit(revision, "in progress; `gitops-ctl status` shows each device")
     return Condition(DELIVERED, "Unknown", DeliveryReason.DELIVERING, message)
+
+
+def name_commit(commit: str, text: str) -> str:
+    """Return a message of the condition Delivered. `commit` is empty if none is known to be its cause."""
+    return f"{commit[:12]}: {text}" if commit else text

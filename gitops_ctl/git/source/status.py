@@ -5,10 +5,11 @@ rejection, Stalled means that a user must act, and SourceStale, ResolvedFilesSta
 message contains a changing counter, so an unchanged source has an unchanged status.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 from datetime import datetime
 
+from gitops_ctl.api.gitops.git_source import CommitResult
 from gitops_ctl.api.names import POLICY_PATH, RESOLVED_FILES_STALE
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.duration import format_duration
@@ -30,7 +31,7 @@ _PATH_LIMIT = 4096
 _SHORT_LIMIT = 256
 
 
-def build_status(
+def build_status(  # noqa: PLR0913 - each is one part of the status
     snapshot: GitSourceSnapshot,
     *,
     previous: JsonObject,
@@ -38,6 +39,7 @@ def build_status(
     interval_s: float,
     now: datetime,
     delivered: Condition | None = None,
+    commits: Sequence[CommitResult] = (),
 ) -> JsonObject:
     """Return the complete status to store.
 
@@ -48,6 +50,7 @@ def build_status(
         interval_s: the poll interval, for the alarm's message.
         now: the wall time.
         delivered: the condition Delivered, if the source has devices.
+        commits: the results of the last commits.
     """
     conditions = (*build_conditions(snapshot, interval_s=interval_s), *filter(None, [delivered]))
     status: dict[str, JsonValue] = {
@@ -68,6 +71,8 @@ def build_status(
         status["rejected"] = _rejection_to_json(snapshot.rejection)
     if stale := _build_stale_files(snapshot, get_object(previous, "staleFiles")):
         status["staleFiles"] = stale
+    if commits and snapshot.trusted:
+        status["commits"] = [item.to_dict() for item in commits]
     return status
 
 

@@ -247,6 +247,7 @@ def _source_status() -> dict[str, Any]:
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
         "restored": {"backupTime": MOMENT, "tip": COMMIT, "restoreTime": MOMENT},
         "staleFiles": {"since": MOMENT, "configs": ["access-1"]},
+        "commits": [{"commit": COMMIT, "state": "success", "message": "delivered to 2 devices"}],
         "rejected": {
             "commit": COMMIT,
             "person": "network-author",

@@ -2,7 +2,7 @@
 
 It is derived from the stored statuses of the GitSource and its Syncs, so it is stable across restarts. It is
 informational: `failure` for a rejected tip, `pending` while waiting, and `success` once every Sync has applied it.
-`merged` adds the results of the devices.
+`add_delivery` adds the results of the devices.
 """
 
 import re
@@ -16,6 +16,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.git.forge.messages import format_plain
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.delivery import Delivery
 
 CONTEXT: Final = "gitops-ctl/verdict"
 _COMMIT: Final = re.compile(r"[0-9a-f]{40}")
@@ -54,6 +55,15 @@ def build_commit_status(obj: JsonObject, syncs: Iterable[JsonObject]) -> CommitS
     if status.accepted is None or status.accepted.revision != tip:
         return CommitStatus(tip, "pending", "waiting: the tip is not verified yet")
     return replace(_build_applied_status(tip, (view_as(Sync, sync) for sync in syncs)), is_accepted=True)
+
+
+def add_delivery(verdict: CommitStatus, delivery: Delivery) -> CommitStatus:
+    """Return the status of an accepted tip with the result of its devices."""
+    if verdict.state == "pending" and (delivery.state == "success" or not delivery.has_devices):
+        return verdict
+    if delivery.state == "success" and not delivery.has_devices:
+        return verdict
+    return CommitStatus(verdict.commit, delivery.state, delivery.text)
 
 
 def _format_rejection(rejected: RejectedCommit, *, tip: str) -> str:

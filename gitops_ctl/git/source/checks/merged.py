@@ -18,7 +18,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import TokenRejected
 from gitops_ctl.git.forge.model import PullRequest, StatusState
-from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus
+from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus, add_delivery
 from gitops_ctl.git.source.checks.names import qualify_context, qualify_marker
 from gitops_ctl.git.source.checks.publisher import ForgeWriter
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
@@ -88,13 +88,7 @@ class MergedCommits:
             return verdict
 
         delivery = self._followed[verdict.commit].delivery
-        if delivery is None:
-            return None
-        if verdict.state == "pending" and (delivery.state == "success" or not delivery.has_devices):
-            return verdict
-        if delivery.state == "success" and not delivery.has_devices:
-            return verdict
-        return CommitStatus(verdict.commit, delivery.state, delivery.text)
+        return add_delivery(verdict, delivery) if delivery else None
 
     def record(self, status: CommitStatus) -> None:
         """Note that the forge shows this status."""

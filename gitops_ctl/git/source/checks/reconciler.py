@@ -79,6 +79,7 @@ class ChecksReconciler:
         self._deliveries = deliveries
         self._watcher = watcher
         self._states: dict[NamespacedName, _ChecksState] = {}
+        self._stale: dict[NamespacedName, StaleCommits] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Post a GitSource's commit status and check its pull requests, as far as either is due.
@@ -97,6 +98,8 @@ class ChecksReconciler:
 
     async def _reconcile(self, key: NamespacedName) -> float | None:
         obj = self._lookup(key)
+        if obj is None:
+            self._stale.pop(key, None)
         source = parse_git_source(obj) if obj is not None else None
         if obj is None or source is None or not _is_enabled(source):
             self.forget(key)
@@ -150,6 +153,12 @@ class ChecksReconciler:
         if self._watcher is not None:
             self._watcher.forget(key)
 
+    def get_stale_commits(self, key: NamespacedName) -> StaleCommits:
+        """Return what is known of a source's stale commits. Its status shares that, so that each is compared once."""
+        if key not in self._stale:
+            self._stale[key] = StaleCommits(key, self._deps)
+        return self._stale[key]
+
     def _get_state(self, key: NamespacedName, source: GitSource) -> _ChecksState:
         spec = source.spec
         inputs = (source.metadata.uid, spec.url, spec.ref, spec.trust, spec.forge, spec.limits)
@@ -158,7 +167,7 @@ class ChecksReconciler:
             self._stop_watch(key)
             state = self._states[key] = _ChecksState(inputs)
             if self._deliveries is not None:
-                state.merged = MergedCommits(key, self._deliveries, StaleCommits(key, self._deps))
+                state.merged = MergedCommits(key, self._deliveries, self.get_stale_commits(key))
         return state
 
     def _notice_new_base(self, key: NamespacedName, source: GitSource, published: PublishedState) -> None:

@@ -47,6 +47,10 @@ class StaleCommits:
         if condition.status != "Unknown":
             self._is_stale.put(source.status.accepted.revision, condition.status == "True")
 
+    def has_failed(self, commit: str) -> bool:
+        """Return True if the comparison of a commit was tried, and has no result."""
+        return self._retry_due_s.get(commit) is not None and self._is_stale.get(commit) is None
+
     async def correct(self, commit: str, delivery: Delivery) -> Delivery:
         """Return the result of an overtaken commit. It succeeds only if its files are known to have matched."""
         is_stale = self._is_stale.get(commit)
