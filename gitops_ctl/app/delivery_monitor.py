@@ -27,9 +27,11 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.delivery import Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
+from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.jobs.state import CommitStage, Key, LiveObjects, get_key
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, GIT_SOURCE, ROLLOUT, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
@@ -37,6 +39,7 @@ from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerState
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.workflows.follow.devices import WatchedDevice, hash_version, trim_device
+from gitops_ctl.workflows.follow.due_consents import list_due_annotations, load_offer
 from gitops_ctl.workflows.follow.judge import (
     CommitHistory,
     SourceView,
@@ -73,6 +76,7 @@ class _RevisionState:
     Attributes:
         doubts: by commit, since when it has a failure that may be outdated.
         results: by commit, until the next reconcile.
+        offers: by commit, the due annotations and their offer. Its patch takes long to make.
         undelivered: what has changed since the source was last delivered.
     """
 
@@ -82,6 +86,7 @@ class _RevisionState:
     histories: dict[str, CommitHistory] = field(default_factory=dict)
     doubts: dict[str, float] = field(default_factory=dict)
     results: dict[str, Delivery] = field(default_factory=dict)
+    offers: dict[str, tuple[tuple[DueAnnotation, ...], ConsentOffer]] = field(default_factory=dict)
     undelivered: ChangedObjects | None = None
     delivery: SourceDelivery | None = None
 
@@ -212,7 +217,10 @@ class DeliveryMonitor(ManagedController):
         steps = await asyncio.to_thread(assess_commit, view, history)
         if self._is_doubtful(key, state, commit, steps, keeps_spec=any(history.scope.configs.values())):
             return None
-        delivery = await asyncio.to_thread(build_delivery, commit, steps)
+        due = await asyncio.to_thread(list_due_annotations, view, history, steps)
+        if (offer := await self._load_offer(key, state, commit, due)) is None:
+            return None
+        delivery = await asyncio.to_thread(build_delivery, commit, steps, offer)
         devices = [step for step in steps if step.is_device]
         is_replaced = bool(devices) and all(step.is_replaced for step in devices)
         if history.rollouts:
@@ -224,6 +232,20 @@ class DeliveryMonitor(ManagedController):
         is_recorded = all(step.stage is not CommitStage.NOT_ASSESSED for step in devices) or commit == view.tip
         results[commit] = replace(delivery, is_final=is_final, has_devices=delivery.has_devices and is_recorded)
         return results[commit]
+
+    async def _load_offer(
+        self, key: NamespacedName, state: _RevisionState, commit: str, due: tuple[DueAnnotation, ...]
+    ) -> ConsentOffer | None:
+        """Return the offer of a commit's due annotations, or None if Git cannot be read."""
+        if not due:
+            return NO_OFFER
+        known = state.offers.get(commit)
+        if known is not None and known[0] == due:
+            return known[1]
+        offer = await self._read(key, partial(load_offer, view=state.view, due=due, cache=self._documents))
+        if offer is not None:
+            state.offers[commit] = (due, offer)
+        return offer
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Take a new view of a source, judge it as a whole, and tell the other controllers."""

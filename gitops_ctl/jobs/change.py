@@ -56,6 +56,16 @@ class ChangedInput:
 
 
 @dataclass(frozen=True, slots=True)
+class DueAnnotation:
+    """An annotation that a person must sign for an object, such as a consent. `file` is empty if it is not known."""
+
+    object: ObjectId
+    key: str
+    value: str
+    file: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class ObjectPlan:
     """What a commit will do to one object. No line has a secret.
 
@@ -68,6 +78,7 @@ class ObjectPlan:
         is_listing: the effects only name documents and their fields. A pull request folds that away.
         refusal: why the live object cannot take the change. No commit is made, and a pull request fails its check.
         failure: why the change would fail once it is applied. The plan says so too, and a pull request fails its check.
+        due: the annotations that it still needs, as far as their values are known.
     """
 
     subject: str
@@ -78,6 +89,7 @@ class ObjectPlan:
     is_listing: bool = False
     refusal: Refused | None = None
     failure: Refused | None = None
+    due: tuple[DueAnnotation, ...] = ()
 
 
 def plan_documents(change: DeclaredChange, kind: GroupKind) -> Iterator[ObjectPlan]:

@@ -6,9 +6,10 @@ from dataclasses import replace
 import msgspec
 import pygit2
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.app.checks.live_state import LiveState
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.edited_lines import EditedLines, list_hunk_lines
 from gitops_ctl.core.repository.store import ObjectStore
@@ -24,9 +25,11 @@ from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison
 from gitops_ctl.git.source.checks.previews import MAX_PICTURE_LINKS, NetworkImpact, limit_lines
+from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
 from gitops_ctl.workflows.changes.deleted_values import list_missing_answers
+from gitops_ctl.workflows.changes.forecast import list_early_consents
 from gitops_ctl.workflows.changes.groups import list_broken_groups
 from gitops_ctl.workflows.changes.network_report import NetworkReport
 from gitops_ctl.workflows.changes.preview import build_preview, list_unsafe_edits, list_wanted
@@ -79,7 +82,17 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
             *((namespace, "", "") for namespace in sorted(cabled)),
         ],
         network=_summarize_network(preview.network) if preview.network else None,
+        due=[*_list_outage_consents(previewer.files, preview.network), *list_early_consents(preview.diffs)],
     )
+
+
+def _list_outage_consents(files: NetworkFiles, report: NetworkReport | None) -> Iterator[DueAnnotation]:
+    if report is None:
+        return
+    for version, text in report.consents.items():
+        yield DueAnnotation(
+            ObjectId.from_object(files.read_object(version)), ANNOTATION_ALLOW_OUTAGE, text, version.path
+        )
 
 
 def _summarize_network(report: NetworkReport) -> NetworkImpact | None:

@@ -31,7 +31,7 @@ from gitops_ctl.core.json_value import (
     get_str,
 )
 from gitops_ctl.core.next_step import NextStep, build_checkout_step
-from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, ObjectPlan, plan_documents
+from gitops_ctl.jobs.change import ChangedInput, DeclaredChange, DueAnnotation, ObjectPlan, plan_documents
 from gitops_ctl.jobs.description import (
     NOT_OBSERVED,
     SIGN,
@@ -53,7 +53,8 @@ class ClusterDescription(KindDescription):
     def plan_change(self, change: DeclaredChange) -> Iterator[ObjectPlan]:
         for name, old, new in change.list_changed(self.resource):
             if new and (risks := tuple(_list_risks(old, new))):
-                yield ObjectPlan(f"Cluster {name.name}", risks=risks)
+                due = (DueAnnotation(name, ANNOTATION_CONFIRM_SWITCH, get_mode(new)),) if _is_held(old, new) else ()
+                yield ObjectPlan(f"Cluster {name.name}", risks=risks, due=due)
         for name, old, new in change.list_changed(resources.TALOS_CONFIG_PATCH):
             if get_bool(new, "spec", "rollOut") and new.get("spec") != old.get("spec"):
                 risk = f"The patch {name.name} is rolled out to its machines, which may be drained and rebooted."
@@ -226,7 +227,7 @@ def _list_risks(old: JsonObject, new: JsonObject) -> Iterator[str]:
             f"It has the consent to migrate to `kubeProxy: {mode}`. "
             "A migration reconfigures each machine, and breaks open connections."
         )
-    elif old and mode != get_mode(old):
+    elif _is_held(old, new):
         yield f"`kubeProxy: {mode}` is held until it has a consent; `gitops-ctl cni kube-proxy {mode}` writes one."
 
     before = get_object(old, "spec")
@@ -243,6 +244,11 @@ def _list_risks(old: JsonObject, new: JsonObject) -> Iterator[str]:
         yield f"The patches {names or 'in Git'} are rolled out to the machines, with `reboot: {reboot}`."
     elif before.get("machineConfig") and not rollout:
         yield "A rollout takes the patches of spec.machineConfig back from the machines, with `reboot: ifNeeded`."
+
+
+def _is_held(old: JsonObject, new: JsonObject) -> bool:
+    """Return True if an edit changes the mode of a cluster without the consent to that."""
+    return bool(old) and get_mode(new) not in (get_mode(old), _get_consent(new))
 
 
 def _get_consent(cluster: JsonObject) -> str:

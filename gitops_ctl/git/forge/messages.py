@@ -7,7 +7,7 @@ formatting, mentions or links, or close an issue.
 import difflib
 import json
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -68,6 +68,13 @@ def format_code(text: str, *, limit: int = MAX_VALUE) -> str:
     fence = "`" * (longest + 1)
     padding = " " if longest or line != line.strip() or not line else ""
     return f"{fence}{padding}{line}{padding}{fence}"
+
+
+def format_code_block(lines: Sequence[str], *, language: str) -> str:
+    """Return lines as a Markdown code block that none of them can end."""
+    text = "\n".join(lines)
+    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
+    return f"{fence}{language}\n{text}\n{fence}"
 
 
 def format_plain(text: str, *, limit: int = MAX_LINE) -> str:

@@ -11,6 +11,7 @@ from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, WriteObstacle
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
 from gitops_ctl.devices.config.explain.next_plan import predict_plan
+from gitops_ctl.jobs.change import DueAnnotation
 
 _ANNOTATIONS: Final = {str(kind): annotation for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items()}
 _RISKS: Final = {
@@ -46,14 +47,17 @@ def apply_consents(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> t
     return replace(write, diff=diff), list(obstacles)
 
 
-def list_consent_commands(write: PlannedWrite) -> Iterator[str]:
-    """Yield the command for each consent among the obstacles, if the plan is known beforehand."""
+def list_due_consents(write: PlannedWrite) -> Iterator[DueAnnotation]:
+    """Yield each consent among the obstacles, if the plan is known beforehand."""
     reasons = {item.reason for item in write.obstacles}
     needed = [annotation for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items() if kind in reasons]
     if needed and (predicted := predict_plan(write.config, write.new)):
-        for annotation in needed:
-            arguments = (_get_command(annotation), predicted.digest, write.new.file, "--name", write.new.name)
-            yield f"gitops-ctl consent {shlex.join(arguments)}"
+        yield from (DueAnnotation(write.new.id, annotation, predicted.digest, write.new.file) for annotation in needed)
+
+
+def format_command(due: DueAnnotation) -> str:
+    """Return the command that writes a consent."""
+    return f"gitops-ctl consent {shlex.join((_get_command(due.key), due.value, due.file, '--name', due.object.name))}"
 
 
 def _get_command(annotation: str) -> str:

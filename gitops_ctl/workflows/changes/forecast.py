@@ -48,8 +48,9 @@ from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
-from gitops_ctl.workflows.changes.consents import apply_consents, list_consent_commands
+from gitops_ctl.workflows.changes.consents import apply_consents, list_due_consents
 from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
 from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.spec_history import load_histories
@@ -180,11 +181,11 @@ def _add_obstacles(write: PlannedWrite, obstacles: Sequence[WriteObstacle]) -> D
     return _BlockedDiff(**values, write=replace(write, obstacles=tuple(obstacles)))
 
 
-def list_early_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:
-    """Yield the command for each needed consent that can be given before the controller has the change."""
+def list_early_consents(diffs: Sequence[DeviceDiff]) -> Iterator[DueAnnotation]:
+    """Yield each needed consent that can be given before the controller has the change."""
     for diff in diffs:
         if isinstance(diff, _BlockedDiff):
-            yield from list_consent_commands(diff.write)
+            yield from list_due_consents(diff.write)
 
 
 def list_secret_keys(namespace: str, spec: DeclaredSpec) -> list[tuple[NamespacedName, str]]:

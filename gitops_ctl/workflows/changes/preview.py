@@ -18,6 +18,7 @@ from gitops_ctl.devices.consequences.model import Fault, Level
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
+from gitops_ctl.workflows.changes.consents import format_command
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
 from gitops_ctl.workflows.changes.forecast import (
     add_released_writes,
@@ -158,7 +159,7 @@ def _list_unsaved(diffs: Sequence[DeviceDiff], view: ClusterView, namespace: str
 
 
 def _describe_consents(diffs: Sequence[DeviceDiff]) -> Iterator[str]:
-    commands = list(islice(list_early_consents(diffs), _SHOWN_CONSENTS + 1))
+    commands = list(map(format_command, islice(list_early_consents(diffs), _SHOWN_CONSENTS + 1)))
     if not commands:
         return
     yield "To consent beforehand, run this on the branch once it has the change, and commit again:"

@@ -7,6 +7,7 @@ the hash in the status. For the others, a good status counts once it has lasted 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.gitops.sync import Sync
@@ -16,12 +17,14 @@ from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName, ObjectId, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_str
 from gitops_ctl.core.next_step import NextStep
+from gitops_ctl.devices.config.job import DeviceDescription
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.projection import may_project_to
 from gitops_ctl.devices.nodes.reasons import DeviceReason
+from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.jobs.description import NO_STATUS, NOT_OBSERVED, SIGN, build_explain_step
-from gitops_ctl.jobs.state import CommitStage, Progress
+from gitops_ctl.jobs.state import CommitStage, LiveObjects, Progress
 from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.objects import DeviceEdit, describe_missing
@@ -31,6 +34,7 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 _MAX_SINGLE_READS: Final = 20
+_NO_OTHERS: Final = LiveObjects(datetime.fromtimestamp(0, UTC))
 _DONE: Final = Progress(CommitStage.APPLIED)
 _NOT_SEEN: Final = Progress(CommitStage.WAITING, NOT_OBSERVED, "the manager has not seen this change yet")
 _NOT_ENROLLED: Final = Progress(
@@ -49,11 +53,24 @@ class WatchedDevice:
     sync: NamespacedName | None
     version: int
     progress: Progress
+    due: tuple[DueAnnotation, ...] = ()
 
 
 def trim_device(device: JsonObject) -> WatchedDevice:
     """Reduce a live CiscoDevice to its cache entry."""
-    return WatchedDevice(parse_owner(device), get_owning_sync(device), hash_version(device), assess_device(device))
+    progress = assess_device(device)
+    due = tuple(_list_due(device, progress))
+    return WatchedDevice(parse_owner(device), get_owning_sync(device), hash_version(device), progress, due)
+
+
+def _list_due(device: JsonObject, progress: Progress) -> Iterator[DueAnnotation]:
+    """Yield the hash that a refused move needs, and the consent to a certificate."""
+    name = ObjectId(*DEVICE.gvk.group_kind, *NamespacedName.from_object(device))
+    if progress.reason == DeviceReason.RECLASSIFICATION and not get_object(device, "status", "topologyLock"):
+        recorded = get_str(device, "status", "topologyProjection", "effectiveLabelHash")
+        yield DueAnnotation(name, names.APPROVE_RECLASSIFICATION, recorded)
+    for consent in DeviceDescription(DEVICE).list_consents(device, _NO_OTHERS):
+        yield DueAnnotation(name, consent.annotation, consent.value)
 
 
 def hash_version(device: JsonObject) -> int:

@@ -11,6 +11,7 @@ from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer, format_offer
 from gitops_ctl.git.source.delivery import Delivery, DeliveryReason, build_waiting_condition
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result
@@ -21,6 +22,7 @@ _MAX_DETAILED: Final = 3
 _MAX_UNFOLDED: Final = 10
 _MAX_NOTED: Final = 50
 _MAX_TEXT: Final = 500
+_MAX_OFFER: Final = 45_000
 _MAX_COMMENT: Final = 60_000
 """GitHub accepts 65,536 characters."""
 
@@ -39,13 +41,14 @@ _TITLES: Final = {
 }
 
 
-def build_delivery(commit: str, steps: Sequence[FollowStep]) -> Delivery:
-    """Return what the forge shows about a commit."""
+def build_delivery(commit: str, steps: Sequence[FollowStep], offer: ConsentOffer = NO_OFFER) -> Delivery:
+    """Return what the forge shows about a commit. `offer` is what a person must sign for it."""
     reason, text = _summarize(steps)
     # A rollout lists its devices only once it is planned.
     has_devices = any(step.is_target or step.kind == ROLLOUT_KIND for step in steps)
     has_news = has_devices or any(step.kind == "GitSource" and step.stage.is_failure for step in steps)
-    return Delivery(_STATES[reason], text, _format_comment(commit, steps, reason) if has_news else "", has_devices)
+    comment = _format_comment(commit, steps, reason, offer) if has_news or offer.count else ""
+    return Delivery(_STATES[reason], text, comment, has_devices)
 
 
 def build_condition(commit: str, steps: Sequence[FollowStep]) -> Condition:
@@ -100,7 +103,7 @@ def _summarize(steps: Sequence[FollowStep]) -> tuple[DeliveryReason, str]:
     return DeliveryReason.DELIVERING, f"accepted; {cause}"
 
 
-def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryReason) -> str:
+def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryReason, offer: ConsentOffer) -> str:
     """Group the devices by result, worst first. Long lists are folded, and cut if the comment would be too long."""
     shown = sorted((step for step in steps if step.is_target or not step.has_commit), key=_get_order)
     groups: dict[str, list[FollowStep]] = {}
@@ -112,9 +115,10 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
         f"### gitops-ctl: {_TITLES[reason]}",
         f"Commit `{commit[:12]}`: {totals}.",
     ]
+    to_sign = format_offer(offer, place="on top of the main branch, as a new pull request", room=_MAX_OFFER)
     listed = 0
     for result, members in list(groups.items())[:_MAX_GROUPS]:
-        room = _MAX_COMMENT - sum(map(len, blocks))
+        room = _MAX_COMMENT - sum(map(len, (*blocks, *to_sign)))
         block = "\n".join(_format_group(result, members, room=room * 3 // 4))
         if len(block) > room:
             break
@@ -122,6 +126,7 @@ def _format_comment(commit: str, steps: Sequence[FollowStep], reason: DeliveryRe
         listed += len(members)
     if listed < len(shown):
         blocks.append(f"Not listed here: {len(shown) - listed} more.")
+    blocks += to_sign
     blocks.append(f"To list every device, run `git fetch` and `gitops-ctl follow {commit[:12]}`.")
     return "\n\n".join(blocks)
 

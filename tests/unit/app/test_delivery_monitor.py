@@ -7,9 +7,10 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
+import yaml
 
 from gitops_ctl.api.gitops.kinds import GitSourceStatus, parse_git_source
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW, ANNOTATION_OWNER_ID
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app import delivery_monitor as monitor
 from gitops_ctl.app.revision_reader import RevisionReader
@@ -36,6 +37,7 @@ from tests.support.api.network_controllers import a_controller_config
 from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
+from tests.support.git.source.patches import apply_patch
 from tests.unit.workflows.follow.test_devices import an_enrolled_switch, declare
 
 pytestmark = pytest.mark.ci
@@ -258,6 +260,27 @@ async def test_a_commit_that_only_waits_behind_an_outage_is_pending_and_the_outa
     assert "gitops-ctl consent waiting" not in network.forge.comments[later]
 
 
+async def test_the_comment_of_a_held_commit_has_the_patch_that_the_grant_asks_for(network, tmp_path):
+    file = "site/sw1.yaml"
+    outage = await network.merge(sw1=[])
+    declared = yaml.safe_dump(a_config("sw1", driftPolicy="revert", metadata={"namespace": KEY.namespace}))
+    later = await network.merge({"site/note.txt": ""}, sw1=[2])
+    await network.merge({file: declared})
+    due = {ANNOTATION_ALLOW_OUTAGE: f"sw1:vlan-1; spec sha256:{'a' * 64}", ANNOTATION_ALLOW_OUTSIDE_WINDOW: "sha256:b"}
+    consents = [{"annotation": key, "value": value, "file": file} for key, value in due.items()]
+    hold = {"reason": "ConsentRequired", "outageCommits": [outage], "waitsBehind": True, "dueConsents": consents}
+    network.configs["sw1"]["status"]["grant"] |= hold
+    await network.settle(outage, later, passes=3)
+
+    (tmp_path / "clone/site").mkdir(parents=True)
+    (tmp_path / "clone" / file).write_text(declared)
+    apply_patch(network.forge.comments[outage], tmp_path / "clone")
+
+    signed = yaml.safe_load((tmp_path / "clone" / file).read_text())["metadata"]["annotations"]
+    assert signed == {ANNOTATION_ALLOW_OUTAGE: due[ANNOTATION_ALLOW_OUTAGE]}
+    assert ANNOTATION_ALLOW_OUTAGE not in network.forge.comments[later]
+
+
 async def test_a_failure_stands_if_the_status_has_no_record_of_its_commit(network):
     first = await network.merge(sw1=[1, 2])
     await network.merge(sw1=[1])
@@ -359,7 +382,7 @@ async def test_a_move_without_approval_fails_until_a_later_commit_approves_it(ne
     network.watch_device(switch.device)
     assert (await network.settle(move, interval_s=60), network.delivered) == (["failure"], "False")
     recorded = switch.status["topologyProjection"]["effectiveLabelHash"]
-    assert f"{APPROVE_RECLASSIFICATION}: {recorded}" in network.forge.comments[move]
+    assert f'`site/device.yaml`:\n\n```yaml\n{APPROVE_RECLASSIFICATION}: "{recorded}"' in network.forge.comments[move]
 
     switch.device["metadata"]["annotations"][APPROVE_RECLASSIFICATION] = recorded
     approval = await network.merge_device(switch.device)

@@ -6,6 +6,7 @@ from datetime import datetime
 from fractions import Fraction
 from typing import TYPE_CHECKING
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP
 from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, LiveCluster, ProposedDocuments, forecast
 from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
 from gitops_ctl.clusters.scheduling.explain.preview import QueueChange, QueueOutcome
@@ -16,8 +17,9 @@ from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
+from gitops_ctl.jobs.change import DeclaredChange, DueAnnotation, ObjectPlan
 from gitops_ctl.kube.quantity import format_quantity
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, CONFIG_MAP, TOPOLOGY_SOURCE, Resource
 
@@ -47,6 +49,12 @@ class CommitForecast:
                 return Refused(f"{change.reason}: {change.message}", code=ErrorCode.WOULD_FAIL)
         return None
 
+    def list_due_drops(self, source: ObjectId) -> Iterator[DueAnnotation]:
+        """Yield the consent that a TopologySource would wait for, if many Nodes lose their labels."""
+        for change in self.result.sources:
+            if change.name == source.name and change.blocked_drop:
+                yield DueAnnotation(source, ANNOTATION_ALLOW_NODE_DROP, change.blocked_drop)
+
     def plan_queues(self) -> Iterator[ObjectPlan]:
         """Yield a plan for each managed queue whose Nodes, quota or Workloads the commit changes."""
         old = {queue.name: queue for queue in parse_managed_queues(self.live.queues)}
@@ -60,8 +68,11 @@ class CommitForecast:
             effects = tuple(self._list_effects(change, before, after)) if change else ()
             risks = (*_list_losses(before, after), *self._list_risks(name, change))
             consents = tuple(_list_consents(change)) if change else ()
+            queue = ObjectId(*CLUSTER_QUEUE.gvk.group_kind, "", name)
+            due = (DueAnnotation(queue, ANNOTATION_ALLOW_DRAIN, change.digest),) if change and consents else ()
             if effects or risks:
-                yield ObjectPlan(f"Queue {name}", effects, risks, consents, failure=self._find_queue_refusal(change))
+                failure = self._find_queue_refusal(change)
+                yield ObjectPlan(f"Queue {name}", effects, risks, consents, failure=failure, due=due)
 
     def _find_queue_refusal(self, change: QueueChange | None) -> Refused | None:
         """Only an edited queue counts, so that one which is refused already does not stop each other change."""

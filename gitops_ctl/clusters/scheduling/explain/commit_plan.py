@@ -46,7 +46,8 @@ def plan_sources(change: DeclaredChange, forecast: CommitForecast | None) -> Ite
             risks = tuple(forecast.list_failures(name.name)) or tuple(_list_risks(*nodes))
         consents = tuple(f"It gets the consent {consent}." for consent in list_new_consents(old, new))
         failure = forecast.find_refusal(name.name) if forecast else None
-        yield ObjectPlan(f"Topology {name.name}", effects, risks, consents, failure=failure)
+        due = tuple(forecast.list_due_drops(name)) if forecast else ()
+        yield ObjectPlan(f"Topology {name.name}", effects, risks, consents, failure=failure, due=due)
 
 
 def _list_risks(before: _Nodes | None, after: _Nodes | None) -> Iterator[str]:

@@ -135,6 +135,7 @@ class SourceChange:
         described: the number of Nodes that it would label.
         fails: it would become not Ready for a new reason.
         is_refused: its spec or snapshot would be refused, and no consent would change that.
+        blocked_drop: the digest of the consent that it would wait for, because many Nodes lose their labels.
     """
 
     name: str
@@ -145,6 +146,7 @@ class SourceChange:
     described: int = 0
     fails: bool = False
     is_refused: bool = False
+    blocked_drop: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -253,6 +255,7 @@ class _SourceResult:
     revision: str = ""
     labels: Mapping[str, Labels] = field(default_factory=dict)
     is_refused: bool = False
+    blocked_drop: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -301,6 +304,7 @@ class _SourceEvaluator:
                 message,
                 labels=_NO_LABELS if decision.removes else kept,
                 is_refused=not is_missing and not plan.observation.blocked_drop,
+                blocked_drop=plan.observation.blocked_drop,
             )
         # With no existing NodeFeatures, the plan creates everything that the source publishes.
         whole = plan_source(obj, read, replace(cluster, features=()), now=self.now, options=self.options).features
@@ -496,6 +500,7 @@ def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceRe
         len(evaluated.labels),
         fails,
         evaluated.is_refused,
+        evaluated.blocked_drop,
     )
 
 

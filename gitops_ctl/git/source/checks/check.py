@@ -42,9 +42,10 @@ from gitops_ctl.documents.rules.references import ReferenceNode, collect_referen
 from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
+from gitops_ctl.git.source.checks.consent_offer import build_offer
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
 from gitops_ctl.git.source.checks.ignores import narrow_ignores
-from gitops_ctl.git.source.checks.job_plans import list_applied, list_refusals, list_wanted, plan_merge
+from gitops_ctl.git.source.checks.job_plans import list_applied, list_due, list_refusals, list_wanted, plan_merge
 from gitops_ctl.git.source.checks.merge_rules import apply_merge_rules
 from gitops_ctl.git.source.checks.model import (
     MAX_PATHS,
@@ -180,6 +181,8 @@ class _PullCheck:
             compared = compare_devices(change)
             diagnostics += compared.problems
             report = _add_previews(report, change, compared, plans, touched=touched)
+            due = (*compared.due, *list_due(change, plans))
+            report = replace(report, consents=build_offer(store, request.head, due))
 
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
         report = replace(report, findings=findings, errors=errors, warnings=warnings)

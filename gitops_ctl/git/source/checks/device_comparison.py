@@ -10,6 +10,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.checks.previews import NetworkImpact, limit_lines
+from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.trust.chain import RangeRequest
 
 _MAX_NOTES: Final = 80
@@ -23,6 +24,7 @@ class PullDeviceComparison:
         notes: lines about the whole change, such as its waves.
         wanted: the namespace, name and device of each configuration whose live state would add to the result.
             Without a name and a device, it asks for the cabling of the namespace.
+        due: the consents that the writes will wait for, as far as their values are known.
     """
 
     groups: Sequence[tuple[Sequence[str], Sequence[str]]] = ()
@@ -30,6 +32,7 @@ class PullDeviceComparison:
     problems: Sequence[Diagnostic] = ()
     wanted: Sequence[tuple[str, str, str]] = ()
     network: NetworkImpact | None = None
+    due: Sequence[DueAnnotation] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -77,4 +80,5 @@ def compare_devices(change: PullChange) -> PullDeviceComparison:
         problems=[problem for result in results for problem in result.problems],
         wanted=[name for result in results for name in result.wanted],
         network=next((result.network for result in results if result.network), None),
+        due=[item for result in results for item in result.due],
     )

@@ -12,7 +12,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.source.checks.device_comparison import PullChange
-from gitops_ctl.jobs.change import DeclaredChange, ObjectPlan
+from gitops_ctl.jobs.change import DeclaredChange, DueAnnotation, ObjectPlan
 from gitops_ctl.jobs.plans import list_plans
 from gitops_ctl.jobs.registry import find_kind, list_readers
 from gitops_ctl.jobs.state import Key, LiveObjects, get_key
@@ -73,6 +73,14 @@ def list_refusals(plans: Sequence[ObjectPlan]) -> Iterator[Diagnostic]:
     for plan in plans:
         if refusal := plan.refusal or plan.failure:
             yield Diagnostic(refusal.code, f"{plan.subject}: {refusal.message}", "", hint=refusal.hint)
+
+
+def list_due(change: PullChange, plans: Sequence[ObjectPlan]) -> Iterator[DueAnnotation]:
+    """Yield the annotations that the plans still need, each with the file of its document."""
+    for plan in plans:
+        for due in plan.due:
+            document = change.head.by_id.get(due.object)
+            yield replace(due, file=document.file if document else "")
 
 
 def list_applied(change: PullChange, touched: Sequence[ObjectId]) -> tuple[tuple[ObjectId, str], ...]:

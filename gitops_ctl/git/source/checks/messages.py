@@ -11,8 +11,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.core.conditions import pluralize
-from gitops_ctl.git.forge.messages import format_code, format_plain
+from gitops_ctl.git.forge.messages import format_code, format_code_block, format_plain
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.consent_offer import format_offer
 from gitops_ctl.git.source.checks.model import (
     ApprovalRequirement,
     MergeVerdict,
@@ -71,7 +72,7 @@ def build_check_status(report: PullReport) -> tuple[StatusState, str]:
     if worst.state != "success":
         return worst.state, format_plain(f"{_describe_verdict(worst)}: {worst.message}")
     if report.network and report.network.adds_hold:
-        return "pending", "an outage needs a consent: correct it, or run `gitops-ctl consent waiting` on this branch"
+        return "pending", "an outage needs a consent: correct it, or sign what the comment shows"
 
     methods = _name_methods(verdict.method for verdict in report.merges)
     text = f"{', '.join(parts)}; {methods} would be accepted on {report.base[:10]}"
@@ -116,7 +117,7 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
     state, _ = build_check_status(report)
     # Also while an approval is missing: that is when a reviewer reads the comment.
     is_held = state in ("success", "pending") and report.network is not None and report.network.adds_hold
-    lines = [
+    first = [
         f"### gitops-ctl check: {_HELD_TITLE if is_held else _TITLES[state]}",
         "",
         (
@@ -129,6 +130,8 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
         *_format_recovery(report, command=recover_command),
         *_format_conflicts(report),
         *(_format_diagnostics(report) if report.errors else ()),
+    ]
+    rest = [
         *_format_preview(report),
         *(() if report.errors else _format_diagnostics(report)),
         *_format_verdicts(report),
@@ -140,7 +143,9 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
         "",
         "This comment is informational. Acceptance is decided from the signed commits after the merge.",
     ]
-    return _join_within_limit(lines)
+    room = MAX_COMMENT_LENGTH - sum(len(line) + 1 for line in (*first, *rest))
+    offer = format_offer(report.consents, place="on this branch, after `git pull`", room=room)
+    return _join_within_limit([*first, *(f"\n{block}" for block in offer), *rest])
 
 
 def _format_failed_read(report: PullReport) -> Iterator[str]:
@@ -154,7 +159,7 @@ def _format_failed_read(report: PullReport) -> Iterator[str]:
         yield ""
         yield "An admin gives the manager that right with:"
         yield ""
-        yield _format_code_block([format_plain(command) for command in failed.commands], language="sh")
+        yield format_code_block([format_plain(command) for command in failed.commands], language="sh")
 
 
 def _format_network(report: PullReport) -> Iterator[str]:
@@ -166,13 +171,13 @@ def _format_network(report: PullReport) -> Iterator[str]:
     yield "### Consequences for the network"
     yield ""
     wrapped = [part for line in impact.lines for part in _wrap_note(_clean_effect(line))]
-    yield _format_code_block(wrapped, language="text")
+    yield format_code_block(wrapped, language="text")
     if impact.consent:
         yield ""
-        yield _format_code_block([part for line in impact.consent for part in _wrap_note(line)], language="text")
+        yield format_code_block([part for line in impact.consent for part in _wrap_note(line)], language="text")
     if impact.links:
         yield ""
-        yield _format_code_block(list(draw_links(impact)), language="mermaid")
+        yield format_code_block(list(draw_links(impact)), language="mermaid")
     if more := impact.link_count - len(impact.links):
         yield ""
         yield f"The picture leaves out {pluralize(more, 'more link')}."
@@ -382,7 +387,7 @@ def _format_device_changes(report: PullReport) -> Iterator[str]:
     yield "### Device configuration"
     if report.device_notes:
         yield ""
-        yield _format_code_block(
+        yield format_code_block(
             [part for line in report.device_notes for part in _wrap_note(format_plain(line))], language="text"
         )
     for group in report.device_changes:
@@ -413,17 +418,11 @@ def _format_change_block(group: DeviceChanges) -> str:
     lines = [format_plain(line) for line in group.lines]
     if group.line_count > len(lines):
         lines.append(f"# and {group.line_count - len(lines)} more; gitops-ctl nac diff shows everything")
-    block = _format_code_block(lines, language="diff")
+    block = format_code_block(lines, language="diff")
     # Lines with `!` change what may be written to a device, and must be seen without a click.
     if len(lines) <= _UNFOLDED_LINES or any(line.startswith("!") for line in lines):
         return block
     return _fold(pluralize(group.line_count, "change"), block)
-
-
-def _format_code_block(lines: Sequence[str], *, language: str) -> str:
-    text = "\n".join(lines)
-    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
-    return f"{fence}{language}\n{text}\n{fence}"
 
 
 def _format_plans(report: PullReport) -> Iterator[str]:
@@ -432,7 +431,7 @@ def _format_plans(report: PullReport) -> Iterator[str]:
         yield ""
         yield f"### The plan of {format_code(plan.object)}"
         yield ""
-        yield _format_code_block([_clean_effect(line) for line in plan.lines], language="diff")
+        yield format_code_block([_clean_effect(line) for line in plan.lines], language="diff")
     more = report.plan_count - len(report.plans)
     if more > 0:
         yield ""

@@ -14,6 +14,7 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, InternalError
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.checks.previews import DeviceChanges, NetworkImpact, PullPlan
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 
@@ -196,6 +197,7 @@ class PullReport:
         unchecked_methods: the merge methods that the forge offers, and that have no verdict.
         policy_effects: what a change of the trust policy stops; empty unless `trusted`.
         risks: the risks and consents of all plans.
+        consents: what a person must sign on the head; empty unless `trusted`.
         applied: the id and the file of each added or changed object for which its Sync may lack a right.
         takeovers: the objects that pass to another Sync; empty unless `trusted`.
         wanted_objects: the kind, namespace and name of each object that the plans read. No name asks for all.
@@ -236,6 +238,7 @@ class PullReport:
     policy_effects: tuple[str, ...] = ()
     risks: tuple[str, ...] = ()
     network: NetworkImpact | None = None
+    consents: ConsentOffer = NO_OFFER
     applied: tuple[tuple[tuple[str, str, str, str], str], ...] = ()
     takeovers: tuple[Takeover, ...] = ()
     wanted_objects: tuple[tuple[str, str, str], ...] = ()

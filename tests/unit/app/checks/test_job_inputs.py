@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP
 from gitops_ctl.app.checks.job_inputs import JobInputs
 from gitops_ctl.app.checks.live_state import JobPlaces
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -53,6 +54,10 @@ async def check_snapshot(site, nodes, **files):
     return await site.check_files({path: json.dumps(obj) for path, obj in files.items()}, places=PLACES)
 
 
+def list_due(report):
+    return [(file.path, key) for file in report.consents.files for _, key, _ in file.annotations]
+
+
 def list_errors(report):
     return [item.code.split()[0] for item in report.findings if item.severity == "error"]
 
@@ -77,12 +82,14 @@ async def test_a_new_rack_level_names_the_workloads_that_it_evicts(racks):
     assert build_check_status(report)[0] == "success"
     assert "Queue pool" in [plan.object for plan in report.plans]
     assert not any("Not known" in line for line in report.risks)
+    assert list_due(report) == [("", ANNOTATION_ALLOW_DRAIN)]  # this repository does not declare the queue
 
 
 async def test_a_drop_that_waits_for_a_consent_is_a_risk_and_no_error(racks):
     register_live_inputs("jobs", JobInputs(SchedulingOptions(snapshot_drop_nodes=1, snapshot_drop_percent=10)))
     report = await check_snapshot(racks, {"a": ZONE})
     assert (list_errors(report), any("would not be Ready" in line for line in report.risks)) == ([], True)
+    assert list_due(report) == [("clusters/source.json", ANNOTATION_ALLOW_NODE_DROP)]
 
 
 async def test_racks_are_not_green_without_the_nodes(racks):

@@ -21,6 +21,7 @@ from gitops_ctl.git.source.checks.model import decode_report, decode_request, en
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, build_config
 from tests.support.devices.consequences.campus import TE, build_star
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
+from tests.support.git.source.patches import sign_patch
 
 pytestmark = pytest.mark.ci
 
@@ -270,6 +271,25 @@ async def test_a_pull_request_leads_with_the_outage_and_shows_its_consent(tmp_pa
     assert not report.network.adds_hold
 
 
+@pytest.mark.parametrize("has_moved_on", [False, True])
+async def test_the_patch_in_the_comment_ends_the_hold(tmp_path, has_moved_on):
+    forge = Forge(tmp_path, build_star())
+    harness = forge.harness
+    harness.head(forge._as_files(build_configs(build_star().edit(CUT))), signer=harness.team["ann"])
+    repo = harness.scenario.repo
+    if has_moved_on:  # the consent is for the spec of the merge, and the patch for the file of the branch
+        harness.accept(forge._as_files(build_configs(build_star().edit("dist-1: ntp server 192.0.2.123"))))
+    report = await LiveStateChecker(forge, forge).check(harness.order(repo.head("topic")))
+    comment = format_comment(report, head="a", base_branch="main")
+    assert (report.conflicts, report.network.adds_hold) == ((), True)
+    assert re.search(rf'`clusters/dist-1.yaml`:\s+```yaml\n{ANNOTATION_ALLOW_OUTAGE}: "access-2:vlan-10; ', comment)
+
+    signed = sign_patch(repo, comment, branch="topic", signer=harness.team["ann"])
+
+    report = await LiveStateChecker(forge, forge).check(harness.order(signed))
+    assert (report.errors, report.network.is_held, report.consents.count) == (0, False, 0)
+
+
 @pytest.mark.quick
 async def test_a_hold_that_the_base_has_makes_no_pull_request_pending(tmp_path):
     forge = Forge(tmp_path, build_star())
@@ -278,6 +298,7 @@ async def test_a_hold_that_the_base_has_makes_no_pull_request_pending(tmp_path):
     assert (report.network.is_held, build_check_status(report)[0]) == (True, "success")
     assert "git revert" in comment
     assert "consent waiting" not in comment
+    assert report.consents.count == 0
 
     report, _ = await forge.open(build_configs(build_star().edit(f"{CUT}; int te1/0/3; shutdown")))
     assert build_check_status(report)[0] == "pending"

@@ -33,6 +33,7 @@ from tests.support.api.network_controllers import a_controller_config
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
+from tests.support.git.source.patches import sign_patch
 from tests.support.trust.scenario import DEFAULT_RULES
 from tests.unit.cli.rollout.test_plan import policy
 
@@ -125,6 +126,16 @@ async def test_a_needed_consent_is_named_and_can_join_the_pull_request(campus, t
     assert "ConsentRequired" not in comment
     assert "the consent management-change" in comment
     assert "ConsentRequired" in await campus.comment_on(a_config("a", port="other", consent=arguments[2]))
+
+
+@pytest.mark.ci
+async def test_the_patch_in_the_comment_gives_the_consent_to_a_management_change(campus):
+    comment = await campus.comment_on(a_config("a", port="uplink"))
+    signed = sign_patch(campus.bench.scenario.repo, comment, branch="topic", signer=campus.bench.team["ann"])
+
+    report = await LiveStateChecker(campus, campus).check(campus.bench.order(signed))
+    assert report.consents.count == 0
+    assert "ConsentRequired" not in format_comment(report, head=signed, base_branch="main")
 
 
 @pytest.mark.ci
