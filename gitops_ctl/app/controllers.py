@@ -35,7 +35,7 @@ from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.proposal.branch import ProposalGit
 from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptions
 from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
-from gitops_ctl.git.source.checks.sandbox import CheckSandbox
+from gitops_ctl.git.source.checks.sandbox import CheckSandbox, SpareCheck
 from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
 from gitops_ctl.git.source.delivery import SourceDelivery
 from gitops_ctl.git.source.resolved_files import StaleSandbox
@@ -50,6 +50,7 @@ from gitops_ctl.trust.provenance import AcceptedRevisions
 from gitops_ctl.workflows.follow.judge import WatchedConfig, trim_object
 
 PULL_CHECK_MODULE = "gitops_ctl.app.checks.pull_request"
+SPARE_CHECK_MODULE = "gitops_ctl.app.checks.spare"
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,6 +91,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     render: RenderOptions | None = None,
     held: HeldShards | None = None,
     system_namespace: str = SYSTEM_NAMESPACE,
+    spare_check: SpareCheck | None = None,
 ) -> Controllers:
     """Build the manager's controllers, connected through the accepted revisions of the GitSource controller.
 
@@ -108,6 +110,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         render: options for Syncs that render.
         held: the shards of this replica, if the manager is sharded.
         system_namespace: the one that the manager runs in.
+        spare_check: keeps the process for the next check of a pull request. The caller closes it.
     """
     # whole: one list of the controllers and what they share
     register_domains(scheduling)
@@ -162,6 +165,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         list_programs=rendering.list_programs,
         remotes=str(render_deps.directory),
         connect_budget=rendering.connect_budget,
+        spare=spare_check,
     )
     checks = ChecksController(
         client,

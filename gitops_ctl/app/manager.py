@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl.api.names import MANAGER_LEASE
-from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
+from gitops_ctl.app.controllers import SPARE_CHECK_MODULE, Controllers, build_controllers, run_controllers
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher, measure_domains
@@ -29,6 +29,7 @@ from gitops_ctl.core.system.process import wait_for_start, watch_shutdown_signal
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
+from gitops_ctl.git.source.checks.sandbox import SpareCheck
 from gitops_ctl.git.source.webhook import build_webhook_app
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
@@ -83,6 +84,7 @@ async def run_manager(settings: ManagerSettings) -> int:
         events = EventRecorder(client, instance=settings.identity, require_leader=leader.require)
         metrics = Metrics(requests=lambda: client.calls)
         transport = ChildTransport(keeps_spare=True)
+        spare_check = SpareCheck(SPARE_CHECK_MODULE)
         controllers = build_controllers(
             client,
             cache=settings.cache,
@@ -97,6 +99,7 @@ async def run_manager(settings: ManagerSettings) -> int:
             system_namespace=settings.namespace,
             held=leader.held if isinstance(leader, ShardCoordinator) else None,
             git=MeasuredGit(transport, metrics, client.clock),
+            spare_check=spare_check,
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
         try:
@@ -113,6 +116,7 @@ async def run_manager(settings: ManagerSettings) -> int:
         finally:
             await cancel_tasks(lag)
             await transport.close()
+            await spare_check.close()
 
 
 async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list[asyncio.Task[Any]]) -> None:

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Set
+from functools import cache
 from typing import NamedTuple
 
 from gitops_ctl.devices.consequences.change import NetworkChange
@@ -82,6 +83,7 @@ def _may_answer(network: Network, helper: str, interface: Interface) -> bool:
 def select_gateways(network: Network, routed: Iterable[Gateway]) -> list[Gateway]:
     """Return those of the routed interfaces that hosts use, each with only the addresses that they use."""
     named = _find_named_addresses(network)
+    can_route = cache(lambda device: has_other_interface(network.switches[device]))
     gateways = []
     for candidate in routed:
         interface = candidate.interface
@@ -91,7 +93,7 @@ def select_gateways(network: Network, routed: Iterable[Gateway]) -> list[Gateway
         # If the data names another gateway in this subnet, such as a firewall, this is only the switch's own address.
         elif candidate.serves_dhcp or interface.helpers:
             gateways.append(candidate)
-        elif not in_subnet and has_other_interface(network.switches[candidate.device]):
+        elif not in_subnet and can_route(candidate.device):
             gateways.append(candidate._replace(is_guessed=not _has_usual_address(interface)))
     return gateways
 

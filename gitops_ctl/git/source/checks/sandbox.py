@@ -14,17 +14,17 @@ import signal
 import socket
 import sys
 from collections.abc import Callable, Mapping
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 import pygit2
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import InternalError, Refused
+from gitops_ctl.core.errors import InternalError, Refused, TransientError
 from gitops_ctl.core.repository.remote.errors import wrap_local_errors
-from gitops_ctl.core.sandbox.child import start_child
+from gitops_ctl.core.sandbox.child import Child, start_child
 from gitops_ctl.core.sandbox.limits import LIMIT_SIGNALS, apply_limits, die_with_parent
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.git.source.checks.check import check_pull
@@ -47,6 +47,47 @@ WRITTEN_BYTES: Final = 64 * 2**20
 _LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
 
 
+class _StartedCheck(NamedTuple):
+    """A child that waits for its request. `budget` is the descriptor of its socket to the memory budget."""
+
+    child: Child
+    budget: int | None
+
+
+class SpareCheck:
+    """Keeps one child of `module` waiting after a check, for the next one. Each child still serves only one request."""
+
+    def __init__(self, module: str) -> None:
+        self.module = module
+        self._waiting: _StartedCheck | None = None
+        self._is_closed = False
+
+    @property
+    def is_wanted(self) -> bool:
+        return self._waiting is None and not self._is_closed
+
+    async def keep(self, started: _StartedCheck) -> None:
+        if self.is_wanted:
+            self._waiting = started
+        else:
+            await started.child.close()
+
+    async def take(self) -> _StartedCheck | None:
+        """Hand over the waiting child, if there is one and it is alive."""
+        started = self._waiting
+        self._waiting = None
+        if started is None or started.child.is_alive:
+            return started
+        await started.child.close()
+        return None
+
+    async def close(self) -> None:
+        """Stop the waiting child, and keep no more."""
+        self._is_closed = True
+        if started := await self.take():
+            await started.child.close()
+
+
 @dataclass(frozen=True, slots=True)
 class CheckSandbox:
     """Runs each check in a child process.
@@ -58,6 +99,7 @@ class CheckSandbox:
         memory_bytes: the child's address space limit.
         list_programs, remotes: see `PullCheckRequest`.
         connect_budget: returns a socket to the memory budget that the child's renders share with those of the Syncs.
+        spare: if given, the next child is started ahead.
     """
 
     module: str
@@ -67,6 +109,7 @@ class CheckSandbox:
     list_programs: Callable[[], Mapping[str, str]] = dict
     remotes: str = ""
     connect_budget: Callable[[], socket.socket] | None = None
+    spare: SpareCheck | None = None
 
     async def check(self, request: PullCheckRequest) -> PullReport:
         """Check a pull request's head in a child process, and return the report. Reaching a limit gives an error in it.
@@ -75,32 +118,40 @@ class CheckSandbox:
             InternalError: the child crashed because of a bug.
             TransientError: FETCH_FAILED if the process or its directory cannot be created.
         """
-        arguments = (str(int(self.deadline_s)), str(self.memory_bytes), self.settings)
-        with wrap_local_errors(), (self.connect_budget or nullcontext)() as connection:
-            budget = connection.fileno() if connection else None
-            inherited = () if budget is None else (budget,)
-            child = await start_child(
-                self.module,
-                *arguments,
-                name="check",
-                capture_stderr=False,
-                descriptors=inherited,
-                variables=CHECK_VARIABLES,
+        started = (await self.spare.take() if self.spare else None) or await self._start(self.module)
+        try:
+            message = encode_request(
+                replace(request, programs=self.list_programs(), remotes=self.remotes, budget=started.budget)
             )
-            try:
-                message = encode_request(
-                    replace(request, programs=self.list_programs(), remotes=self.remotes, budget=budget)
-                )
-                output = await child.run(message, timeout_s=self.deadline_s, max_bytes=MAX_REPORT_BYTES + 1)
-            except TimeoutError:
-                return build_error_report(_limit_error(f"after {self.deadline_s:g} s", request))
-            finally:
-                await child.close()
+            output = await started.child.run(message, timeout_s=self.deadline_s, max_bytes=MAX_REPORT_BYTES + 1)
+        except TimeoutError:
+            return build_error_report(_limit_error(f"after {self.deadline_s:g} s", request))
+        finally:
+            await started.child.close()
+
+        if self.spare and self.spare.is_wanted:
+            with suppress(TransientError):  # the next check starts its own, or reports that it cannot
+                await self.spare.keep(await self._start(self.spare.module))
+
         if -output.returncode in _LIMIT_SIGNALS or len(output.stdout) > MAX_REPORT_BYTES:
             return build_error_report(_limit_error("at its memory, time or size limit", request))
         if output.returncode or not output.stdout:
             raise InternalError(f"the pull request check process exited with code {output.returncode}")
         return await asyncio.to_thread(_detect_memory_limit, decode_report(output.stdout), request)
+
+    async def _start(self, module: str) -> _StartedCheck:
+        arguments = (str(int(self.deadline_s)), str(self.memory_bytes), self.settings)
+        with wrap_local_errors(), (self.connect_budget or nullcontext)() as connection:
+            budget = connection.fileno() if connection else None
+            child = await start_child(
+                module,
+                *arguments,
+                name="check",
+                capture_stderr=False,
+                descriptors=() if budget is None else (budget,),
+                variables=CHECK_VARIABLES,
+            )
+        return _StartedCheck(child, budget)
 
 
 def _detect_memory_limit(report: PullReport, request: PullCheckRequest) -> PullReport:
