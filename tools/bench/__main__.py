@@ -46,6 +46,7 @@ from tools.bench.netconf_apply import measure_apply
 from tools.bench.network_checks import measure_network_check
 from tools.bench.onboarding import measure_fleet_commit, measure_onboarding
 from tools.bench.proposal import measure_opening
+from tools.bench.pull_check import measure_pull_check
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
 from tools.bench.router_apply import measure_router_apply
@@ -177,6 +178,10 @@ async def trial(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_trial, directory, report, switches=max(sizes.of(20), 3), rounds=sizes.rounds)
 
 
+async def pull_check(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_pull_check, directory, report, switches=sizes.of(200), rounds=sizes.rounds)
+
+
 async def idle_server(report: Report, sizes: Sizes, directory: Path) -> None:
     # At full size, long enough for each switch to be compared with Git once.
     window_s = 300.0 if sizes.share == 1 else sizes.window_s
@@ -302,6 +307,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "check": command_line,
     "up": second_up,
     "proposal": pull_request,
+    "pull-check": pull_check,
     "topology": scheduling,
     "rollout": software,
     "nac-resolve": network_as_code,

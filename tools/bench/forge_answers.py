@@ -132,9 +132,10 @@ def measure_answers(directory: Path, report: Report, *, programs: Sequence[Path]
     with ExitStack() as stack:
         gitea = stack.enter_context(run_gitea(directory / "gitea"))
         sides = [stack.enter_context(_open_side(gitea, directory / str(n), path)) for n, path in enumerate(programs)]
-        threads = stack.enter_context(ThreadPoolExecutor())
-        list(threads.map(Side.set_up, sides))
+        for side in sides:
+            side.set_up()
 
+        threads = stack.enter_context(ThreadPoolExecutor())
         for number in range(rounds):
             list(threads.map(Side.commit_change, sides, repeat(number)))
             for name, step, interval_s in _STEPS:

@@ -24,8 +24,8 @@ _EXIT_OUTAGE = 2
 
 
 def measure_trial(directory: Path, report: Report, *, switches: int, rounds: int) -> None:
-    usual = _write_campus(directory / "usual", switches)
-    large = _write_campus(directory / "large", switches * FACTOR)
+    usual = write_campus(directory / "usual", switches)
+    large = write_campus(directory / "large", switches * FACTOR)
     first, second, first_large, through_twins, plans = ([] for _ in range(5))
     for number in range(rounds):
         home = directory / str(number)
@@ -46,7 +46,7 @@ def measure_trial(directory: Path, report: Report, *, switches: int, rounds: int
     )
 
 
-def _write_campus(folder: Path, switches: int) -> Path:
+def write_campus(folder: Path, switches: int) -> Path:
     folder.mkdir(parents=True)
     closets = range(1, switches)
     for number in closets:

@@ -1,0 +1,118 @@
+"""The CPU of the check of a pull request that moves one port to another VLAN, among large switches.
+
+The campus is that of `trial`, with one file of data and one resolved file for each switch. The check runs in its
+sandbox, twice for a new head, as in the manager. The second run gets each switch's cables, but no live configuration.
+The fetch of the head and the manager's reads of the cluster are not counted.
+"""
+
+import asyncio
+import resource
+import sys
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+
+import msgspec
+import yaml
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.app.checks.live_state import LiveState
+from gitops_ctl.app.controllers import build_pull_sandbox
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.progress import LineProgress
+from gitops_ctl.core.repository.commit_builder import create_alternate_repository
+from gitops_ctl.devices.consequences.cabling import read_sample
+from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
+from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.workflows.trial.reading import FolderReader
+from tools.bench.consequences import build_status, group_ends
+from tools.bench.figures import Figure, Report
+from tools.bench.nac_resolve import PROGRAM, run_command, start_repository, write_files
+from tools.bench.real_switches import VLANS
+from tools.bench.trial import write_campus
+
+_NAMESPACE = "campus"
+_RESOLVE = (*PROGRAM, "nac", "resolve", ".", "--write", "resolved", "-n", _NAMESPACE, "--drift-policy", "revert")
+
+
+def measure_pull_check(directory: Path, report: Report, *, switches: int, rounds: int) -> None:
+    backups = write_campus(directory / "backups", switches)
+    request = _make_pull_request(directory / "checkout", backups)
+    live_state = msgspec.json.encode(_build_live_state(backups)).decode()
+
+    first = []
+    second = []
+    for number in range(rounds):
+        repository = create_alternate_repository(directory / f"head-{number}.git", origin=Path(request.repository))
+        own = replace(request, repository=str(repository))
+        first.append(_time_check(own)[0])
+        used_s, result = _time_check(replace(own, live_state=live_state))
+        assert (result.errors, result.trusted, result.device_change_count) == (0, True, 1), result
+        second.append(used_s)
+
+    name = f"check of one port among {switches} large switches"
+    report.add(
+        Figure(f"{name}, a new head, CPU", "s", tuple(map(sum, zip(first, second, strict=True)))),
+        Figure(f"{name}, again after a review, CPU", "s", tuple(second)),
+    )
+
+
+def _make_pull_request(checkout: Path, backups: Path) -> PullCheckRequest:
+    switches = FolderReader(LineProgress(sys.stderr)).read(backups).switches
+    files = {f"data/{name}.yaml": _format_data(name, switch.configuration) for name, switch in switches.items()}
+    write_files(checkout, {**files, "devices.yaml": yaml.safe_dump_all(map(_build_device, switches))})
+    run_command(checkout, *_RESOLVE)
+    start_repository(checkout)
+
+    edited = switches["sw1"].configuration
+    edited["interfaces"]["ethernets"][0]["switchport"]["access_vlan"] = VLANS[0]
+    (checkout / "data/sw1.yaml").write_text(_format_data("sw1", edited))
+    run_command(checkout, *PROGRAM, "commit", "--yes")
+
+    head, base = run_command(checkout, "git", "rev-parse", "HEAD", "HEAD~")[1].split()
+    now = datetime.now(UTC)
+    return PullCheckRequest(
+        repository=str(checkout / ".git"),
+        base=base,
+        head=head,
+        url="https://git.example.net/network.git",
+        ref="refs/heads/main",
+        root=base,
+        root_digest=digest_bytes((checkout / POLICY_PATH).read_bytes()),
+        policy_path=POLICY_PATH,
+        source=(_NAMESPACE, "main"),
+        first_seen=((base, now),),
+        now=now,
+        entries=100_000,
+        depth=64,
+        is_fork=False,
+    )
+
+
+def _format_data(name: str, configuration: object) -> str:
+    data = {"iosxe": {"devices": [{"name": name, "configuration": configuration}]}}
+    return yaml.dump(data, Dumper=yaml.CSafeDumper, sort_keys=False)
+
+
+def _build_device(name: str) -> dict[str, object]:
+    spec = {"driver": "XE", "address": f"{name}.example.net", "credentialSecretRef": {"name": "login"}}
+    metadata = {"name": name, "namespace": _NAMESPACE}
+    return {"apiVersion": DEVICE.gvk.api_version, "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
+
+
+def _build_live_state(backups: Path) -> LiveState:
+    _, *rows = (backups / "cables.csv").read_text().replace(",Te", ",TenGigabitEthernet").splitlines()
+    ends = group_ends([tuple(row.split(",")) for row in rows])
+    samples = {
+        name: read_sample({**_build_device(name), "status": build_status(name, number, ends[name])})
+        for number, name in enumerate(ends)
+    }
+    return LiveState(samples={_NAMESPACE: samples})
+
+
+def _time_check(request: PullCheckRequest) -> tuple[float, PullReport]:
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    result = asyncio.run(build_pull_sandbox(SchedulingOptions()).check(request))
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, result
