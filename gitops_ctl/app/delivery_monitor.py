@@ -1,7 +1,7 @@
 """The manager's controller that watches whether the accepted commits are delivered.
 
-It writes nothing. The GitSource controller stores its condition, and the checks controller posts its results. It has
-its own informers, because with shards the controller of the configurations may run in another replica. The
+It writes nothing. The GitSource controller stores its condition and its results, and the checks controller posts them.
+It has its own informers, because with shards the controller of the configurations may run in another replica. The
 CiscoDevices are large and change often, so it shares their informer, which each replica has.
 """
 
@@ -27,7 +27,10 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.source.checks.commit_results import CommitResults, list_outcomes
+from gitops_ctl.git.source.checks.commit_status import build_commit_status
 from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
+from gitops_ctl.git.source.checks.stale_commits import StaleCommits
 from gitops_ctl.git.source.delivery import Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.jobs import registry
@@ -52,7 +55,7 @@ from gitops_ctl.workflows.follow.judge import (
     trim_object,
 )
 from gitops_ctl.workflows.follow.objects import ChangedObjects, is_result
-from gitops_ctl.workflows.follow.report import build_condition, build_delivery
+from gitops_ctl.workflows.follow.report import build_condition, build_delivery, find_awaited_commit
 from gitops_ctl.workflows.follow.rollout_steps import WatchedRollout, trim_rollout
 from gitops_ctl.workflows.follow.steps import FollowStep, get_settle_s, get_target_namespace, is_finished
 
@@ -64,6 +67,7 @@ _Owned = WatchedConfig | WatchedRollout | WatchedDevice
 _DEBOUNCE_S: Final = 0.5
 _DEBOUNCE_S_PER_OBJECT: Final = 0.004
 _RETRY_S: Final = 2.0
+_COMPARISON_RETRY_S: Final = 60.0
 _WHOLE_SOURCE: Final = ""
 
 log = structlog.get_logger(__name__)
@@ -95,8 +99,9 @@ class DeliveryMonitor(ManagedController):
     """Judges the accepted commits of each GitSource whenever it, a Sync, or an object of a job changes.
 
     Attributes:
-        on_condition: called with a source whose stored condition Delivered is out of date.
+        on_condition: called with a source whose stored condition Delivered or `status.commits` is out of date.
         on_progress: called with a source whose commits may have new results.
+        get_stale_commits: the checks controller's knowledge of a source's stale commits. Set it before the start.
         configs, others: its informers of device configurations and of the other jobs. The verdicts share them.
     """
 
@@ -112,12 +117,14 @@ class DeliveryMonitor(ManagedController):
         """`disabled` are the packages of the jobs that this manager does not run. It may not read their kinds."""
         self.on_condition: Callable[[NamespacedName], None] = lambda _source: None
         self.on_progress: Callable[[NamespacedName], None] = lambda _source: None
+        self.get_stale_commits: Callable[[NamespacedName], StaleCommits]
         self._shared = shared
         self._documents = documents
         self._sources = sources
         self._syncs = syncs
         self._states: dict[NamespacedName, _RevisionState] = {}
         self._last_delivered: dict[NamespacedName, str] = {}
+        self._commits: dict[NamespacedName, CommitResults] = {}
         self._devices: dict[ObjectId, WatchedDevice] = {}
         self._device_informer: Informer[CachedDevice] | None = None
         self.configs = {
@@ -254,6 +261,7 @@ class DeliveryMonitor(ManagedController):
         if source.status.accepted is None or (held is not None and not held.holds(key)):
             self._states.pop(key, None)
             self._last_delivered.pop(key, None)
+            self._commits.pop(key, None)
             return None
         if (live := self.get_live_objects()) is None:
             return _RETRY_S
@@ -271,9 +279,18 @@ class DeliveryMonitor(ManagedController):
         state.results = {}
         if (undelivered := await self._load_undelivered(key, state)) is None:
             return _RETRY_S
-        await self._update_condition(key, state, undelivered)
         self.on_progress(key)
-        return None
+        commits = await self._update_commits(key, source)
+        await self._update_delivery(key, state, undelivered, commits)
+        return _COMPARISON_RETRY_S if commits.needs_retry else None
+
+    async def _update_commits(self, key: NamespacedName, source: GitSource) -> CommitResults:
+        commits = self._commits.get(key)
+        if commits is None or commits.uid != source.metadata.uid:
+            commits = self._commits[key] = CommitResults(source, self, self.get_stale_commits(key))
+        syncs = map(get_json, self._states[key].view.syncs)
+        await commits.update(source, build_commit_status(get_json(source), syncs))
+        return commits
 
     async def _load_undelivered(self, key: NamespacedName, state: _RevisionState) -> ChangedObjects | None:
         """Return the changes since the last delivered commit, if a device or an input needs them. None if unknown."""
@@ -288,23 +305,30 @@ class DeliveryMonitor(ManagedController):
             return ChangedObjects()  # the inputs were read, and a later failure must not wait for Git
         return state.undelivered
 
-    async def _update_condition(self, key: NamespacedName, state: _RevisionState, undelivered: ChangedObjects) -> None:
+    async def _update_delivery(
+        self, key: NamespacedName, state: _RevisionState, undelivered: ChangedObjects, commits: CommitResults
+    ) -> None:
         view = state.view
         condition = None
         if view.configs or view.devices or view.list_objects():
             steps = await asyncio.to_thread(assess_tip, view, undelivered)
             stored = _get_stored_condition(view.source)
             is_doubtful = self._is_doubtful(key, state, _WHOLE_SOURCE, steps, keeps_spec=True)
-            if is_doubtful and (stored is None or stored.status != "True"):
+            if not is_doubtful or (stored is not None and stored.status == "True"):
+                commits.awaited = find_awaited_commit(view.tip, steps, commits.unfinished)
+                condition = build_condition(commits.awaited, steps)
+                if condition.status == "True":
+                    self._last_delivered[key] = view.tip
+            elif state.delivery is not None:
+                condition = state.delivery.condition
+            else:
                 return
-            condition = build_condition(view.tip, steps)
-            if condition.status == "True":
-                self._last_delivered[key] = view.tip
 
-        delivery = SourceDelivery(view.tip, condition)
+        delivery = SourceDelivery(view.tip, condition, commits.results)
         is_new = delivery != state.delivery
         state.delivery = delivery
-        if is_new and condition != _get_stored_condition(view.source):
+        has_same_outcomes = list_outcomes(commits.results) == list_outcomes(view.source.status.commits)
+        if is_new and not (has_same_outcomes and condition == _get_stored_condition(view.source)):
             self.on_condition(key)
 
     def _is_doubtful(

@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.api.names import DELIVERED
@@ -12,7 +12,7 @@ from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
 from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer, format_offer
-from gitops_ctl.git.source.delivery import Delivery, DeliveryReason, build_waiting_condition
+from gitops_ctl.git.source.delivery import Delivery, DeliveryReason, build_waiting_condition, name_commit
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result
 
@@ -48,22 +48,41 @@ def build_delivery(commit: str, steps: Sequence[FollowStep], offer: ConsentOffer
     has_devices = any(step.is_target or step.kind == ROLLOUT_KIND for step in steps)
     has_news = has_devices or any(step.kind == "GitSource" and step.stage.is_failure for step in steps)
     comment = _format_comment(commit, steps, reason, offer) if has_news or offer.count else ""
-    return Delivery(_STATES[reason], text, comment, has_devices)
+    lacking = frozenset(_identify(step) for step in steps if not (step.has_commit or step.is_replaced or step.held_by))
+    return Delivery(_STATES[reason], text, comment, has_devices, lacking=lacking)
+
+
+def find_awaited_commit(tip: str, steps: Sequence[FollowStep], unfinished: Mapping[str, Delivery | None]) -> str:
+    """Return the commit that the condition Delivered is about, or "" if the tip is delivered and none is the cause.
+
+    `steps` are those of the whole source, and `unfinished` its commits that have not succeeded, newest first.
+    """
+    reason, _ = _summarize(steps)
+    if reason is DeliveryReason.DELIVERED or (reason is DeliveryReason.DELIVERING and tip in unfinished):
+        return tip
+
+    worst = _identify(_find_worst([step for step in steps if not step.has_commit]))
+    causes = (commit for commit, delivery in unfinished.items() if delivery and worst in delivery.lacking)
+    return next(causes, tip if tip in unfinished else "")
+
+
+def _identify(step: FollowStep) -> tuple[str, str, str]:
+    return step.kind, step.namespace, step.name
 
 
 def build_condition(commit: str, steps: Sequence[FollowStep]) -> Condition:
-    """Return the condition Delivered for the steps of all of a source's Syncs and devices."""
+    """Return the condition Delivered for the steps of all of a source's Syncs and devices. Its message names `commit`."""
     reason, text = _summarize(steps)
     if reason is DeliveryReason.DELIVERING:
         return build_waiting_condition(commit)
     if reason is DeliveryReason.DELIVERED:
-        return Condition(DELIVERED, "True", reason, f"{commit[:12]}: {text}")
+        return Condition(DELIVERED, "True", reason, name_commit(commit, text))
 
     # A hold is only in the Sync's status. A device or another target has its cause in its own row.
     worst = _find_worst([step for step in steps if not step.has_commit])
     if worst.stage.is_failure and worst.message and not worst.is_target:
         text = f"{text}: {truncate(worst.message, limit=_MAX_TEXT)}"
-    return Condition(DELIVERED, "False", reason, f"{commit[:12]}: {text}; see `gitops-ctl status`")
+    return Condition(DELIVERED, "False", reason, name_commit(commit, f"{text}; see `gitops-ctl status`"))
 
 
 def _find_worst(lacking: Sequence[FollowStep]) -> FollowStep:

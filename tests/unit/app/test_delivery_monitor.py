@@ -9,6 +9,7 @@ from unittest import mock
 import pytest
 import yaml
 
+from gitops_ctl.api.gitops.git_source import CommitResult
 from gitops_ctl.api.gitops.kinds import GitSourceStatus, parse_git_source
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW, ANNOTATION_OWNER_ID
 from gitops_ctl.api.view import view_as
@@ -23,9 +24,10 @@ from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.names import APPROVE_RECLASSIFICATION, ZONE
 from gitops_ctl.devices.nodes.cached import trim_device
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.source.checks.commit_results import list_reported_commits
 from gitops_ctl.git.source.checks.commit_status import CONTEXT
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
-from gitops_ctl.git.source.delivery import select_condition
+from gitops_ctl.git.source.delivery import build_waiting_condition, select_condition
 from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
 from gitops_ctl.kube.resources import DEVICE, NETWORK_CONTROLLER_CONFIG, ROLLOUT
@@ -61,6 +63,7 @@ class Network:
         self.configs = {}
         self.rollouts = []
         self.device = None
+        self.stored = []
         self.controller_configs = []
         self.find_stale_files = mock.AsyncMock()
         self.informers = defaultdict(lambda: mock.Mock(cache={}))
@@ -85,6 +88,7 @@ class Network:
         harness.teller = ChecksReconciler(
             deps, lookup=lambda _: harness.tree, syncs=lambda _: harness.syncs, deliveries=self.monitor
         )
+        self.monitor.get_stale_commits = harness.teller.get_stale_commits
 
     async def collect(self, path, *, keep, **_options):
         objects = self.rollouts if path == ROLLOUT.path(KEY.namespace) else self.configs.values()
@@ -169,6 +173,7 @@ class Network:
 
     async def settle(self, *commits, passes=2, interval_s=10, watches=True):
         """Let the controllers run, and return the state of each commit on the forge."""
+        self.harness.tree["status"]["commits"] = self.stored
         self.informers["GitSource"].cache = {KEY: self.harness.tree}
         self.informers["Sync"].cache = {KEY: self.harness.syncs[0]}
         if watches:
@@ -185,7 +190,14 @@ class Network:
             self.harness.passes(interval_s)
             await self.monitor.reconcile(KEY)
             assert await self.harness.tell() > 0
-        return [await self.forge.find_status(commit, context=CONTEXT) for commit in commits]
+        posted = [await self.forge.find_status(commit, context=CONTEXT) for commit in commits]
+
+        # In every test, the GitSource gets what the forge has.
+        if (judged := self.monitor.get_delivery(KEY)) is not None:
+            self.stored = [item.to_dict() for item in judged.commits]
+            states = {item.commit: item.state for item in judged.commits}
+            assert [states.get(commit) or state for commit, state in zip(commits, posted, strict=True)] == posted
+        return posted
 
     @property
     def delivered(self):
@@ -475,3 +487,55 @@ async def test_the_result_of_the_last_commit_does_not_pass_for_a_new_one(network
     for evaluated in (network.monitor.get_delivery(KEY), None):
         assert select_condition(old, stored, evaluated).status == "True"
         assert select_condition(new, stored, evaluated).status == "Unknown"
+
+
+async def test_a_waiting_upgrade_hides_no_delivery_and_the_condition_names_its_commit_also_after_many(network):
+    upgrade = await network.merge_rollout()
+    network.rollouts[0]["status"] |= {"phase": "AwaitingApproval", "targets": []}
+    await network.settle()
+    vlan = await network.merge(sw1=[1, 2])
+    await network.settle(vlan)
+    assert network.monitor.get_delivery(KEY).condition.message.startswith(vlan[:12])
+
+    network.finish("sw1")
+    network.restart()
+    assert await network.settle(vlan, upgrade) == ["success", "pending"]
+    assert [(item["commit"], item["state"]) for item in network.stored[:2]] == [(vlan, "success"), (upgrade, "pending")]
+    condition = network.monitor.get_delivery(KEY).condition
+    assert (condition.status, condition.reason, condition.message[:12]) == ("False", "NotWritten", upgrade[:12])
+
+    later = [await network.merge() for _ in range(21)]
+    await network.settle()
+    assert [item["commit"] for item in network.stored] == later[:0:-1]
+    assert network.monitor.get_delivery(KEY).condition == condition
+
+
+async def test_only_a_success_or_a_failure_asks_for_a_write_of_the_source(network):
+    network.monitor.on_condition = mock.Mock()
+    commit = await network.merge(sw1=[1, 2])
+    waiting = build_waiting_condition(commit)
+    network.harness.tree["status"]["conditions"].append(
+        a_condition(type=waiting.type, status=waiting.status, reason=waiting.reason, message=waiting.message)
+    )
+    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["pending"], 0)
+    network.finish("sw1")
+    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["success"], 1)
+
+
+@pytest.mark.parametrize(
+    ("earlier", "recent", "tip", "expected"),
+    [
+        ("", "abc", "c", "c"),  # nothing is known of the commits before the first start
+        ("b", "abcd", "d", "dcb"),
+        ("b", "ab", "e", "eb"),  # a tip that is not accepted
+        ("Eb", "abc", "c", "ceb"),  # a recovery has skipped the rejected one
+        ("db", "abcd", "d", "dcb"),
+        ("eb", "abc", "c", "cb"),  # it has left the branch without a result
+    ],
+)
+def test_the_commits_with_a_result_are_in_the_order_of_the_branch(earlier, recent, tip, expected):
+    results = [
+        CommitResult(commit=name.lower() * 40, state="failure" if name.isupper() else "pending") for name in earlier
+    ]
+    commits = list_reported_commits(results, [name * 40 for name in recent], tip=tip * 40)
+    assert "".join(commit[0] for commit in commits) == expected

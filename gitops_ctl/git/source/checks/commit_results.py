@@ -26,6 +26,7 @@ class CommitResults:
         results: newest first.
         unfinished: the accepted commits that have not succeeded and still may, newest first. Each has its latest
             judgement, or None while that is uncertain.
+        awaited: the commit that the condition Delivered names. It is judged also when it has left `results`.
     """
 
     def __init__(self, source: GitSource, judge: DeliveryJudge, stale: StaleCommits) -> None:
@@ -36,14 +37,15 @@ class CommitResults:
         self.uid = source.metadata.uid
         self.results = tuple(parse(CommitResult, get_json(item)) for item in source.status.commits)
         self.unfinished: dict[str, Delivery | None] = {}
+        self.awaited = ""
 
     @property
     def needs_retry(self) -> bool:
         """True if the resolved files of a commit could not be compared, which no change of an object will repeat."""
         return any(map(self._stale.has_failed, self.unfinished))
 
-    async def update(self, source: GitSource, verdict: CommitStatus | None, *, awaited: str) -> None:
-        """Judge the commits that may still change. `verdict` is that on the tip. `awaited` is judged even if it is old."""
+    async def update(self, source: GitSource, verdict: CommitStatus | None) -> None:
+        """Judge the commits that may still change. `verdict` is that on the tip."""
         recent = await self._judge.list_recent(self._key)
         if verdict is None or not recent:
             return
@@ -63,8 +65,9 @@ class CommitResults:
             results.append(_build_result(status) if status else last)
         self.results = tuple(results)
 
-        if awaited in recent and awaited not in commits:
-            self.unfinished[awaited] = await self._judge.judge(self._key, awaited)
+        # An upgrade may wait for its approval during many commits.
+        if self.awaited in recent and self.awaited not in commits:
+            self.unfinished[self.awaited] = await self._judge.judge(self._key, self.awaited)
 
     async def _judge_tip(self, verdict: CommitStatus) -> CommitStatus | None:
         if not verdict.is_accepted:
