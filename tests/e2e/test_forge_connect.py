@@ -1,12 +1,14 @@
 """`forge connect` and `doctor`, from an onboarded checkout to a project with Gitea's default settings."""
 
 import json
+import re
 
 import pytest
 
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube.resources import GIT_SOURCE
+from gitops_ctl.server.forge.gitea import BOT
 from tests.support.git.forge.pull_team import start_team
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
@@ -41,7 +43,12 @@ def test_a_repository_moves_with_its_root_and_a_second_run_changes_nothing(gitea
         assert read_spec(team) == before
         head = lead.enter("git rev-parse HEAD")
 
-        assert team.token not in lead.enter(f"{connect} {url}")
+        shown = lead.enter(f"{connect} {url}")
+        assert (team.token in shown, "PRIVATE" in shown) == (False, False)
+
+        # The token may not add the signing key, and the forge takes it as it is printed.
+        key = re.search(r"^-----BEGIN PGP.*-----$", shown.partition("/user/settings/keys")[2], re.MULTILINE | re.DOTALL)
+        assert gitea.call("POST", "/user/gpg_keys", {"armored_public_key": key[0]}, user=BOT).status == 201
         connected = read_spec(team)
         assert (connected["url"], connected["trust"], connected["proposer"]["name"]) == (
             url,

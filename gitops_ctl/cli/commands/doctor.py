@@ -213,7 +213,7 @@ def _write_findings(findings: Findings, *, form: OutputFormat) -> None:
             echo("", *(": ".join(filter(None, (name, item.subject, item.message))) for item in shown))
             if len(shown) < len(same):
                 echo(f"  and {len(same) - len(shown)} more; `-o wide` lists all")
-            echo(f"  fix: {fix}")
+            echo(*f"  fix: {fix}".split("\n"))  # a key to paste has lines of its own
 
 
 def _to_json(finding: DoctorFinding) -> JsonObject:

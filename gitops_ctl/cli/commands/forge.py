@@ -84,8 +84,8 @@ def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float
     """Move this repository to the project at URL, and have the controller check its pull requests.
 
     It shows its plan, and asks. It then adds the forge's key and the accounts to the trust policy, pushes the branch,
-    and gives the controller the token. The trust root stays. It names each setting of the forge that would stop the
-    source, and changes none.
+    and gives the controller the token. The token's account gets the controller's public signing key. The trust root
+    stays. It names each setting of the forge that would stop the source, and changes none.
 
     Run it again, also without URL, to complete a run, add an account, or renew the token or the forge's key.
 
@@ -98,6 +98,7 @@ def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float
 
         # The proposer's key is stored before the policy names it, so that an interrupted run does not lose it.
         run_with_client(target, plan.cluster.store_credentials)
+        unregistered = run_with_client(target, partial(_register_proposer, plan))
         edits = {plan.policy_path: plan.policy_after}
         if plan.changes_policy and not plan.needs_review:
             commit_files(checkout.path, edits, message=_MESSAGE)
@@ -111,7 +112,7 @@ def connect(*, directory: Path, target: ClusterTarget, yes: bool, timeout: float
         if plan.changes_policy and plan.needs_review:
             commit_change(checkout, CommitRequest(_MESSAGE, yes, True, plan.policy_path, target), edits=edits)
 
-    _print_problems(plan.problems)
+    _print_problems([*plan.problems, *filter(None, [unregistered])])
     if not plan.needs_review:
         echo(
             "",
@@ -180,6 +181,13 @@ async def _plan(checkout: Checkout, request: ConnectRequest, namespace: str, cli
             raise BlockedError(error.message, code=error.code, hint=hint) from error
 
 
+async def _register_proposer(plan: ConnectPlan, client: KubeClient) -> SettingProblem | None:
+    if plan.cluster.proposer is None:
+        return None
+    async with ForgeHttpClient(clock=client.clock) as http:
+        return await plan.cluster.proposer.register(plan.cluster.access, http)
+
+
 def _confirm_plan(plan: ConnectPlan, *, is_confirmed: bool) -> None:
     if blocking := [problem for problem in plan.problems if problem.is_blocking]:
         _print_problems([problem for problem in plan.problems if problem is not blocking[0]])
@@ -197,4 +205,4 @@ def _confirm_plan(plan: ConnectPlan, *, is_confirmed: bool) -> None:
 def _print_problems(problems: Sequence[SettingProblem]) -> None:
     for fix in dict.fromkeys(problem.fix for problem in problems):
         lines = [f"warning: {problem.setting}: {problem.message}" for problem in problems if problem.fix == fix]
-        echo("", *lines, f"  fix: {fix}", err=True)
+        echo("", *lines, *f"  fix: {fix}".split("\n"), err=True)  # a key to paste has lines of its own

@@ -1,14 +1,16 @@
 """Push a signed commit, ask the controller to fetch it, and tell the user what is left to get it there."""
 
 import asyncio
+import shlex
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.cli.connection import ClusterTarget, connect, find_cluster, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git_push
@@ -33,9 +35,12 @@ def push_head(
         link = run_git_push(*arguments, directory=checkout.path)
     except Refused as error:
         branches = ReviewBranches.find(checkout)
-        fetch_or_warn(branches)
+        is_reachable = fetch_or_warn(branches)
+        is_ahead = branches.find_tip() == checkout.commit("HEAD")
         error.hint = "the commit is made; run `git pull --rebase` and `git push`, or open a pull request"
-        if branches.requires_review(policy_path):
+        if is_ahead and is_reachable and branches.is_on_main:
+            error.hint = _describe_refused_push(branches, policy_path)
+        elif not is_ahead and branches.requires_review(policy_path):
             shared = f"{branches.remote}/{branches.main}"
             error.hint = (
                 f"review is on now; run `git rebase {shared}`, `git reset --soft {shared}` and `gitops-ctl commit`"
@@ -43,6 +48,17 @@ def push_head(
         raise
     if link and get_branch(checkout) not in map(get_followed_branch, sources):
         echo(f"Pull request: {link}")
+
+
+def _describe_refused_push(branches: ReviewBranches, policy_path: str) -> str:
+    """Return the way for a commit that the remote refuses, although it is on top of the remote's main branch."""
+    checkout = branches.checkout
+    start = f"the commit is made, but you may not push it to {branches.main}"
+    with suppress(NotFound):  # there is no policy
+        if checkout.load_policy(branches.find_shared_tip(), policy_path).has_forge:
+            push = shlex.join(("git", "push", branches.remote, f"HEAD:refs/heads/change-{checkout.commit('HEAD')[:8]}"))
+            return f"{start}; run `{push}`, open a pull request, merge it with a merge commit, and run `git pull`"
+    return f"{start}; have the branch's rule lifted for one push, and run `git push`"
 
 
 def request_fetch(target: ClusterTarget, sources: Sequence[JsonObject], branch: str) -> None:
@@ -66,12 +82,14 @@ def request_fetch(target: ClusterTarget, sources: Sequence[JsonObject], branch: 
         echo(f"note: the controller finds the commit at its next poll, and cannot be asked now: {cause}", err=True)
 
 
-def fetch_or_warn(branches: ReviewBranches) -> None:
-    """Fetch the main branch and the proposals. A failure is only a warning, so that the work can go on offline."""
+def fetch_or_warn(branches: ReviewBranches) -> bool:
+    """Fetch the main branch and the proposals. A failure gives a warning and False, so that work can go on offline."""
     try:
         branches.fetch()
     except Refused as error:
         echo(f"warning: {error.message}", err=True)
+        return False
+    return True
 
 
 def find_push_arguments(checkout: Checkout, sources: Sequence[JsonObject]) -> tuple[str, ...]:

@@ -129,6 +129,10 @@ class ForgeAdapter(Protocol):
 
     async def get_merge_state(self, pr: PullRequest) -> MergeState: ...
 
+    async def read_signature_rule(self, branch: str) -> bool | None:
+        """Return whether the branch takes only commits that the forge verifies, or None if the token cannot tell."""
+        ...
+
     async def find_status(self, sha: str, *, context: str) -> StatusState | None:
         """Return the state of the commit status for `context`, or None if the commit has none."""
         ...

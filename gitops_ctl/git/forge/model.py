@@ -158,6 +158,8 @@ class MergeState:
     Attributes:
         blocked: reasons such as `approvals missing: 1 of 2`, for display only.
         notes: other possible blockers that the token may not read.
+        unverified: why the forge does not verify the head's signature, if a rule may require that.
+        requires_signatures: that rule is known to exist.
     """
 
     state: PullState
@@ -169,6 +171,8 @@ class MergeState:
     merged_at: datetime | None = None
     merged_by: ForgeAccount | None = None
     notes: tuple[str, ...] = ()
+    unverified: str = ""
+    requires_signatures: bool = False
 
     @classmethod
     def from_pull(cls, pr: PullRequest, *, blocked: tuple[str, ...]) -> Self:

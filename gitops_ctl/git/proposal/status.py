@@ -124,7 +124,18 @@ def _format_ready_message(result: ProposalResult) -> str:
     text = decision.message
     if decision.reason == OPEN:
         text = f"pull request {record.number} is open: {record.url}" if record.number else result.branch_text
-    return redact_text("; ".join(part for part in (text, result.outcome.warning) if part))
+    signature = _describe_unverified(result.outcome.merge) if result.outcome.merge else ""
+    return redact_text("; ".join(part for part in (text, result.outcome.warning, signature) if part))
+
+
+def _describe_unverified(merge: MergeState) -> str:
+    if not merge.unverified:
+        return ""
+    rule = (
+        "the branch requires signed commits" if merge.requires_signatures else "the branch may require signed commits"
+    )
+    cause = f"the forge does not verify the controller's signature ({truncate(merge.unverified, limit=100)})"
+    return f"{rule}, and {cause}: `gitops-ctl doctor` names the key and the address that its account needs"
 
 
 def _build_failure_conditions(error: GitopsError, *, manual_steps: str) -> Iterator[Condition]:
@@ -138,6 +149,12 @@ def _build_failure_conditions(error: GitopsError, *, manual_steps: str) -> Itera
 
 
 def _build_mergeable(merge: MergeState) -> Condition:
+    if merge.unverified:
+        message = redact_text("; ".join((_describe_unverified(merge), *merge.blocked)))
+        if merge.requires_signatures:
+            return Condition("Mergeable", "False", "SignatureRequired", message)
+        status = "False" if merge.blocked or merge.mergeable is False else "Unknown"
+        return Condition("Mergeable", status, "SignatureUnverified", message)
     if merge.blocked:
         return Condition("Mergeable", "False", "Blocked", redact_text(format_list(merge.blocked)))
     if merge.mergeable is None:

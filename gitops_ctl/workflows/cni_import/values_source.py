@@ -16,14 +16,14 @@ from gitops_ctl.git.forge.address import find_address
 from gitops_ctl.git.forge.credentials import TOKEN_USER, read_ca_bundle
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.project import get_active_project
-from gitops_ctl.git.forge.registry import build_adapter
 from gitops_ctl.git.forge.rest import validate_token
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER, Tenant
 from gitops_ctl.workflows.cni_import.documents import VALUES_SOURCE
 from gitops_ctl.workflows.forge.access import ForgeAccess, find_connected_address, read_stored_token
-from gitops_ctl.workflows.forge.source import SourceUpdate, prepare_proposer_key
+from gitops_ctl.workflows.forge.proposer import prepare_proposer
+from gitops_ctl.workflows.forge.source import SourceUpdate
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -65,16 +65,7 @@ async def verify_access(
     async with ForgeHttpClient(clock=clock) as http:
         try:
             access = await _choose_access(request, stored, http)
-            address = access.address
-            forge = build_adapter(
-                address.provider,
-                base_url=address.base_url,
-                project=address.project,
-                token=access.token,
-                http=http,
-                clock=clock,
-                ca=access.ca,
-            )
+            forge = access.build_adapter(http, clock)
             project = await get_active_project(forge)
             branch = await forge.get_branch(request.branch)
         except GitopsError as error:
@@ -114,7 +105,8 @@ async def apply_values_source(client: KubeClient, tenant: Tenant, *, branch: str
 
     if access is not None:
         source = view_as(GitSource, obj)
-        proposer = await prepare_proposer_key(client, source)
+        async with ForgeHttpClient(clock=client.clock) as http:
+            proposer = await prepare_proposer(client, source, access, http)
         system_namespace = await client.fetch_system_namespace()
         update = SourceUpdate(source, access, tenant.url, proposer, access.ca is not None, system_namespace)
         await update.store_credentials(client)

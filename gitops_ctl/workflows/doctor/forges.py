@@ -10,13 +10,13 @@ from gitops_ctl.git.forge.address import ForgeAddress
 from gitops_ctl.git.forge.credentials import read_ca_bundle
 from gitops_ctl.git.forge.errors import ForbiddenOrMissing, TokenRejected
 from gitops_ctl.git.forge.http import ForgeHttpClient
-from gitops_ctl.git.forge.settings.model import ForgeSettings
-from gitops_ctl.git.forge.settings.problems import find_problems
+from gitops_ctl.git.forge.settings.problems import SettingProblem, find_problems
 from gitops_ctl.git.source.checks.messages import CONTEXT
 from gitops_ctl.kube import resources
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
+from gitops_ctl.workflows.doctor.signed_commits import find_signature_problem
 from gitops_ctl.workflows.forge.access import ForgeAccess, find_connected_address, read_stored_token
 
 
@@ -26,13 +26,12 @@ async def check_forges(installation: CheckedInstallation) -> AsyncIterator[Docto
         source = view_as(GitSource, obj)
         subject = format_subject(obj)
         address = find_connected_address(source)
-        if address is None or source.spec.trust is None or not source.spec.ref.branch:
+        if address is None or not source.spec.ref.branch:
             continue
 
         policy = _find_policy(source)
         try:
-            settings = await _read_settings(installation, source, address)
-            problems = list(find_problems(settings, policy, check=CONTEXT))
+            problems = await _list_problems(installation, source, address, policy)
         except GitopsError as error:
             yield _describe_error(error, subject)
             continue
@@ -40,17 +39,25 @@ async def check_forges(installation: CheckedInstallation) -> AsyncIterator[Docto
         for problem in problems:
             outcome = CheckOutcome.PROBLEM if problem.is_blocking else CheckOutcome.WARNING
             yield DoctorFinding(subject, f"{problem.setting}: {problem.message}", problem.fix, outcome)
-        if policy is None:
+        if source.spec.trust and policy is None:
             message = "the forge's key, squash merges and approvals were not compared with the trust policy"
             yield DoctorFinding(subject, message, "run this in a checkout, after `git pull`", CheckOutcome.WARNING)
 
 
-async def _read_settings(installation: CheckedInstallation, source: GitSource, address: ForgeAddress) -> ForgeSettings:
+async def _list_problems(
+    installation: CheckedInstallation, source: GitSource, address: ForgeAddress, policy: TrustPolicy | None
+) -> list[SettingProblem]:
     client = installation.client
     async with ForgeHttpClient(clock=client.clock) as http:
         token = await read_stored_token(client, source, http=http, system_namespace=installation.system_namespace)
         access = ForgeAccess(address, token, await read_ca_bundle(client, source=source), is_stored=True)
-        return await access.build_reader(http).read(source.spec.ref.branch or "", check=CONTEXT)
+        problems: list[SettingProblem] = []
+        if source.spec.trust:
+            settings = await access.build_reader(http).read(source.spec.ref.branch or "", check=CONTEXT)
+            problems += find_problems(settings, policy, check=CONTEXT)
+        if blocked := await find_signature_problem(client, source, access, http):
+            problems.append(blocked)
+        return problems
 
 
 def _describe_error(error: GitopsError, subject: str) -> DoctorFinding:

@@ -3,12 +3,16 @@
 from dataclasses import dataclass, field
 
 from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.http import HttpClient
+from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.address import ForgeAddress
 from gitops_ctl.git.forge.credentials import read_forge_token
 from gitops_ctl.git.forge.github_app import GithubAppTokens
+from gitops_ctl.git.forge.registry import build_adapter, build_rest_client
+from gitops_ctl.git.forge.rest import RestClient
 from gitops_ctl.git.forge.settings.readers import SettingsReader, build_settings_reader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.reviews import may_manager
@@ -25,6 +29,22 @@ class ForgeAccess:
 
     def build_reader(self, http: HttpClient) -> SettingsReader:
         return build_settings_reader(self.address, token=self.token, http=http, ca=self.ca)
+
+    def build_rest_client(self, http: HttpClient) -> RestClient:
+        address = self.address
+        return build_rest_client(address.provider, base_url=address.base_url, token=self.token, http=http, ca=self.ca)
+
+    def build_adapter(self, http: HttpClient, clock: Clock) -> ForgeAdapter:
+        address = self.address
+        return build_adapter(
+            address.provider,
+            base_url=address.base_url,
+            project=address.project,
+            token=self.token,
+            http=http,
+            clock=clock,
+            ca=self.ca,
+        )
 
 
 def find_connected_address(source: GitSource) -> ForgeAddress | None:

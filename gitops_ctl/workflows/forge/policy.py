@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.edit.editor import YamlEdit, read_documents, splice
 from gitops_ctl.documents.edit.flow import splice_addition
+from gitops_ctl.git.forge.settings.problems import get_fingerprint
 
 
 def add_forge_key(text: bytes, key: JsonObject) -> bytes:
@@ -46,7 +47,7 @@ def add_proposer(text: bytes, name: str, *, key: JsonObject, paths: Sequence[str
     for position, known in enumerate(get_objects(policy, "proposers")):
         if get_str(known, "name") != name:
             continue
-        if any(item.get("ssh") == key["ssh"] for item in get_objects(known, "keys")):
+        if any(get_fingerprint(item).upper() == get_fingerprint(key).upper() for item in get_objects(known, "keys")):
             return text
         return _add(text, index, f"/proposers/{position}/keys/-", key)
 

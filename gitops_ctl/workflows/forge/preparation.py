@@ -19,7 +19,6 @@ from gitops_ctl.git.forge.address import find_address
 from gitops_ctl.git.forge.credentials import read_ca_bundle
 from gitops_ctl.git.forge.errors import ForbiddenOrMissing, TokenRejected
 from gitops_ctl.git.forge.project import get_active_project
-from gitops_ctl.git.forge.registry import build_adapter
 from gitops_ctl.git.forge.rest import validate_token
 from gitops_ctl.git.forge.settings.problems import SettingProblem, find_problems, list_unlisted_keys
 from gitops_ctl.git.forge.settings.readers import SettingsReader
@@ -29,13 +28,15 @@ from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.policy.editing import add_person
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.public_keys import NamedKey, parse_key_entries
 from gitops_ctl.trust.review_branches import get_branch
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 from gitops_ctl.workflows.doctor.check import find_manager
 from gitops_ctl.workflows.forge import policy as policy_edits
 from gitops_ctl.workflows.forge.access import ForgeAccess, find_connected_address, read_stored_token
+from gitops_ctl.workflows.forge.proposer import PROPOSER, Proposer, prepare_proposer
 from gitops_ctl.workflows.forge.remote import RemoteUpdate
-from gitops_ctl.workflows.forge.source import PROPOSER, ProposerKey, SourceUpdate, prepare_proposer_key
+from gitops_ctl.workflows.forge.source import SourceUpdate
 from gitops_ctl.workflows.upgrade.rule import UpgradeRuleOffer, offer_upgrade_rule
 
 
@@ -89,6 +90,8 @@ class ConnectPlan:
             yield f"push {self.branch} with its history to {self.remote.url}"
         yield from self.remote.describe()
         yield from self.cluster.describe()
+        if self.cluster.proposer:
+            yield from self.cluster.proposer.describe_registration()
         if self.changes_policy and self.needs_review:
             yield f"propose this change of {self.policy_path} for review"
 
@@ -154,7 +157,7 @@ class ConnectPreparation:
             settings = replace(settings, signing_key=self._request.forge_key)
 
         # Extend the trust policy.
-        proposer = await prepare_proposer_key(self._client, self._source)
+        proposer = await prepare_proposer(self._client, self._source, access, self._http)
         before = self._checkout.read_policy(self._head, self._policy_path)
         after = await self._add_accounts(before, reader)
         after = self._add_keys(after, settings.signing_key, proposer)
@@ -214,15 +217,7 @@ class ConnectPreparation:
     async def _read_forge_tip(self, access: ForgeAccess) -> str:
         """Return the tip of the branch at the forge, or "" if it is not there. Refuse a tip that the checkout lacks."""
         address = access.address
-        adapter = build_adapter(
-            address.provider,
-            base_url=address.base_url,
-            project=address.project,
-            token=access.token,
-            http=self._http,
-            clock=self._client.clock,
-            ca=access.ca,
-        )
+        adapter = access.build_adapter(self._http, self._client.clock)
         try:
             await get_active_project(adapter)
         except ForbiddenOrMissing as error:
@@ -258,7 +253,7 @@ class ConnectPreparation:
         signer = find_local_signer(self._checkout, self._policy)
         return signer.key.owner.name if signer else ""
 
-    def _add_keys(self, text: bytes, forge_key: str, proposer: ProposerKey | None) -> bytes:
+    def _add_keys(self, text: bytes, forge_key: str, proposer: Proposer | None) -> bytes:
         for key in list_unlisted_keys(forge_key, self._policy):
             text = policy_edits.add_forge_key(text, key)
 
@@ -271,7 +266,10 @@ class ConnectPreparation:
         if proposer:
             names = run_git("ls-tree", "-dz", "--name-only", self._head, directory=self._checkout.path).split("\0")
             paths = [f"{name}/**" for name in names if name and not name.startswith(".")]
-            text = policy_edits.add_proposer(text, PROPOSER, key={"ssh": proposer.public}, paths=paths or ["*"])
+            (key,) = parse_key_entries(
+                proposer.key.public, NamedKey(PROPOSER, proposer.secret), warn=lambda _text: None
+            )
+            text = policy_edits.add_proposer(text, PROPOSER, key=key, paths=paths or ["*"])
         return text
 
     def _offer_upgrade_rule(self, text: bytes, *, is_changed: bool) -> UpgradeRuleOffer:

@@ -1,14 +1,10 @@
 """Point a GitSource at a forge: its Secrets, the manager's permission to read them, and its spec."""
 
-from base64 import b64decode, b64encode
+from base64 import b64encode
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from hashlib import sha256
 from typing import Final
-from urllib.parse import urlsplit
-
-from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.git_source import GitSource
@@ -16,47 +12,21 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, MANAGER_ACCOUNT
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.git.forge.credentials import TOKEN_USER
 from gitops_ctl.jobs.repository import is_following
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.kube.resources import GIT_SOURCE, SECRET
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.workflows.bootstrap.grant import plan_grant
 from gitops_ctl.workflows.bootstrap.install import TENANT_MANAGER
 from gitops_ctl.workflows.bootstrap.manifests import force_apply
 from gitops_ctl.workflows.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.workflows.forge.access import ForgeAccess
+from gitops_ctl.workflows.forge.proposer import PROPOSER, Proposer
 
-PROPOSER: Final = "gitops-ctl"
 _FORGE_INTERVAL: Final = "30s"
 _POLL_S: Final = 0.25
-
-
-@dataclass(frozen=True, slots=True)
-class ProposerKey:
-    """The SSH key with which the manager signs its own pull requests, and the name of its Secret."""
-
-    secret: str
-    private: bytes = field(repr=False)
-    public: str
-    is_stored: bool
-
-
-async def prepare_proposer_key(client: KubeClient, source: GitSource) -> ProposerKey | None:
-    """Return the key of an earlier run, or else a new one. None means that a proposer was set up by hand."""
-    name = f"{source.metadata.name}-forge-proposer"
-    if source.spec.proposer and source.spec.proposer.signing_key_secret_ref.name != name:
-        return None
-
-    secret = await client.find(SECRET.path(source.metadata.namespace, name)) or EMPTY
-    stored = b64decode(get_str(secret, "data", "identity"))
-    private = stored or Ed25519PrivateKey.generate().private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
-    )
-    key = serialization.load_ssh_private_key(private, password=None).public_key()
-    public = key.public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
-    return ProposerKey(name, private, public.decode(), is_stored=bool(stored))
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +41,7 @@ class SourceUpdate:
     source: GitSource
     access: ForgeAccess
     url: str
-    proposer: ProposerKey | None
+    proposer: Proposer | None
     has_new_ca: bool
     system_namespace: str
 
@@ -88,6 +58,10 @@ class SourceUpdate:
             yield "have the controller check the forge's certificate with the given CA"
         if self.proposer and not self.proposer.is_stored:
             yield "create a key with which the controller signs its own pull requests, such as a revert"
+        current = self.source.spec.proposer
+        if self.proposer and (current is None or current.email != self.proposer.email):
+            again = "; each open pull request of its own gets a new commit, and needs a new approval" if current else ""
+            yield f"have the controller commit with the address {self.proposer.email}{again}"
         if self.url != self.source.spec.url:
             yield f"have the controller follow {self.url} in place of {self.source.spec.url}, with the same trust root"
 
@@ -147,7 +121,8 @@ class SourceUpdate:
         if self.has_new_ca and self.access.ca:
             yield self._build_object("ConfigMap", self._name, {"ca.crt": self.access.ca.decode()})
         if self.proposer:
-            yield self._build_object("Secret", self.proposer.secret, {"identity": _encode(self.proposer.private)})
+            data = {name: _encode(value) for name, value in self.proposer.data.items()}
+            yield self._build_object("Secret", self.proposer.secret, data)
 
     def _build_object(self, kind: str, name: str, data: Mapping[str, str]) -> JsonObject:
         metadata = {"name": name, "namespace": self.source.metadata.namespace}
@@ -169,8 +144,10 @@ class SourceUpdate:
         if self.source.spec.url.startswith("file://"):
             spec["interval"] = _FORGE_INTERVAL  # a directory is polled far more often than a server should be
         if self.proposer and not self.source.spec.proposer:
-            email = f"{PROPOSER}@{urlsplit(address.web_url).hostname}"
-            spec["proposer"] = {"name": PROPOSER, "email": email, "signingKeySecretRef": {"name": self.proposer.secret}}
+            key = {"name": self.proposer.secret}
+            spec["proposer"] = {"name": PROPOSER, "email": self.proposer.email, "signingKeySecretRef": key}
+        elif self.proposer:
+            spec["proposer"] = {"email": self.proposer.email}
         return spec
 
 

@@ -1,6 +1,7 @@
 """`forge connect` for real Gitea, also for one that does not sign, which is its default."""
 
 import asyncio
+import re
 from dataclasses import replace
 from unittest.mock import AsyncMock, Mock
 
@@ -13,15 +14,20 @@ from gitops_ctl.cli import connection
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.git.forge.address import ForgeAddress
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.server.forge.gitea import BOT
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.workflows.doctor.check import CheckedInstallation
 from gitops_ctl.workflows.doctor.forges import check_forges
+from gitops_ctl.workflows.doctor.signed_commits import find_signature_problem
 from gitops_ctl.workflows.forge import access
 from gitops_ctl.workflows.forge.preparation import ConnectPreparation, ConnectRequest
-from tests.support.git.forge.pull_team import PullTeam
+from gitops_ctl.workflows.forge.proposer import prepare_proposer
+from tests.support.git.forge.pull_team import PullTeam, wait_for
+from tests.support.git.proposal.gitea import gitea_harness
 from tests.support.git.source.checks_gitea import SOURCE, lab_on
 
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
@@ -89,6 +95,52 @@ async def test_a_former_origin_is_kept_and_a_pushed_branch_gets_its_link(gitea, 
     team.lead.enter("git switch --quiet main && git pull --quiet")
     team.protect_branch()
     assert (await plan(team)).problems == ()
+
+
+@pytest.mark.parametrize("may_add_keys", [True, False], ids=["registered", "pasted"])
+async def test_a_branch_that_requires_signatures_takes_the_controllers_pull_request(gitea, tmp_path, may_add_keys):
+    async with gitea_harness(gitea, tmp_path) as harness, ForgeHttpClient(clock=SystemClock()) as http:
+        token = gitea.limited_token(
+            BOT, "write:repository", "write:issue", "write:user" if may_add_keys else "read:user"
+        )
+        forge = access.ForgeAccess(ForgeAddress("gitea", gitea.url, harness.repo.project), token, gitea.ca, False)
+        new = view_as(GitSource, {"metadata": {"name": "network", "namespace": "lab"}})
+        proposer = await prepare_proposer(harness.admin, new, forge, http)
+        left = await proposer.register(forge, http)
+        assert (proposer.email, left is None) == ("bot@example.net", may_add_keys)
+
+        await harness.secret("proposer", identity="", openpgp=proposer.data["openpgp"].decode())
+        await harness.protect("main", require_signed_commits=True)
+        number = (await harness.opened())["number"]
+        source = view_as(GitSource, await harness.admin.get(harness.path("gitsources", "network")))
+        if not may_add_keys:
+            problem = await find_signature_problem(harness.admin, source, forge, http)
+            assert (problem.fix, problem.is_blocking) == (left.fix, False)
+            as_admin = replace(forge, token=gitea.admin_token)
+            assert (await find_signature_problem(harness.admin, source, as_admin, http)).is_blocking
+
+            pasted = {"armored_public_key": problem.fix.partition("\n")[2]}
+            assert gitea.call("POST", "/user/gpg_keys", pasted, user=BOT).status == 201
+
+        assert await proposer.account.has_key(forge.build_rest_client(http), proposer.key)
+        assert await find_signature_problem(harness.admin, source, forge, http) is None
+        assert harness.repo.merge(number) == harness.repo.tip()
+
+
+async def test_a_refused_push_of_review_on_names_a_way_that_works(gitea, tmp_path):
+    team = create_team(gitea, tmp_path)
+    lead = team.lead
+    (lead.checkout / POLICY_PATH).write_bytes((await plan(team)).policy_after)
+    lead.enter(f"git commit -qam Connect && git remote add origin {team.repo.clone_url} && git push -qu origin main")
+    wait_for(team.repo.tip, lead.enter("git rev-parse HEAD").strip())
+    team.call(lead, "POST", "/branch_protections", {"rule_name": "main"})
+
+    shown = lead.enter(f"gitops-ctl review on peer --key {team.peer.public_key} --yes", code=1)
+    push, branch = re.search(r"`(git push origin HEAD:refs/heads/(\S+))`", shown).groups()
+    lead.enter(push)
+    team.merge(lead, team.call(lead, "POST", "/pulls", {"head": branch, "base": "main", "title": branch})["number"])
+    lead.enter("git pull --quiet && gitops-ctl verify")
+    assert load_policy((lead.checkout / POLICY_PATH).read_bytes(), path=POLICY_PATH).requires_review
 
 
 async def test_a_source_that_was_connected_by_hand_moves_to_another_project(gitea, tmp_path, monkeypatch):

@@ -220,9 +220,10 @@ async def test_a_base_that_requires_signatures_is_explained_although_the_token_c
 ):
     await harness.protect("main", require_signed_commits=True)
     await harness.secret("proposer", identity=SshKey.generate(tmp_path).path.read_text())
-    output = next(item["message"] for item in (await harness.opened())["conditions"] if item["type"] == "Mergeable")
-    assert "if it requires signed commits, give the server a signing key" in output
-    assert "the server does not verify the head (gpg.error.no_gpg_keys_found)" in output
+    mergeable = next(item for item in (await harness.opened())["conditions"] if item["type"] == "Mergeable")
+    assert mergeable["reason"] == "SignatureUnverified"
+    assert "if it requires signed commits, give the server a signing key" in mergeable["message"]
+    assert "gpg.error.no_gpg_keys_found" in mergeable["message"]
 
 
 async def test_a_repository_that_was_made_again_under_the_name_gets_nothing_until_a_person_asks(

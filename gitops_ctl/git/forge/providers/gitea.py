@@ -22,7 +22,6 @@ from gitops_ctl.core.json_value import (
     get_bool,
     get_int,
     get_list,
-    get_object,
     get_objects,
     get_str,
 )
@@ -47,7 +46,12 @@ from gitops_ctl.git.forge.model import (
     select_approvals,
 )
 from gitops_ctl.git.forge.providers.base import TokenPermissions
-from gitops_ctl.git.forge.providers.github_style import GithubStyleAdapter, describe_change_requests, parse_pull
+from gitops_ctl.git.forge.providers.github_style import (
+    GithubStyleAdapter,
+    describe_change_requests,
+    parse_pull,
+    parse_verification,
+)
 from gitops_ctl.git.forge.rest import (
     MAX_PAGES,
     get_next_link,
@@ -160,7 +164,14 @@ class GiteaAdapter(GithubStyleAdapter):
             return MergeState.from_pull(fresh, blocked=())
         branch = await self._find_branch(fresh.base.branch) or {}
         state = MergeState.from_pull(fresh, blocked=await self._list_blockers(fresh, branch))
-        return replace(state, notes=await self._list_signature_notes(fresh)) if get_bool(branch, "protected") else state
+        rule = await self._read_signature_rule(branch)
+        return await self._add_verification(replace(state, notes=(_SIGNATURE_NOTE,) if rule is None else ()), rule=rule)
+
+    async def read_signature_rule(self, branch: str) -> bool | None:
+        return await self._read_signature_rule(await self._find_branch(branch) or {})
+
+    async def get_verification(self, sha: str) -> str:
+        return parse_verification((await self._get(f"/git/commits/{quote_segment(sha)}")).object)
 
     async def find_status(self, sha: str, *, context: str) -> StatusState | None:
         states = {get_str(obj, "context"): get_str(obj, "status") for obj in await self._list_statuses(sha)}
@@ -177,11 +188,6 @@ class GiteaAdapter(GithubStyleAdapter):
         payload: JsonObject = {"context": context, "state": state, "description": line, "target_url": url}
         await self._send("POST", f"/statuses/{quote_segment(sha)}", payload, self._NEEDS.statuses)
         return True
-
-    async def get_verification(self, sha: str) -> str:
-        """Return `verified`, or the server's reason for not verifying the signature of a commit."""
-        result = get_object((await self._get(f"/git/commits/{quote_segment(sha)}")).object, "commit", "verification")
-        return "verified" if get_bool(result, "verified") else get_str(result, "reason", default="unverified")
 
     def _get_push_mark(self, pull: JsonObject, branch: str) -> str:
         # In any state, `base.sha` is the current tip: see `ToAPIPullRequests` in Gitea's services/convert/pull.go.
@@ -205,6 +211,14 @@ class GiteaAdapter(GithubStyleAdapter):
     async def _find_branch(self, name: str) -> JsonObject | None:
         response = await self._find(f"/branches/{quote_segment(name)}")
         return None if response is None else response.object
+
+    async def _read_signature_rule(self, branch: JsonObject) -> bool | None:
+        if not get_bool(branch, "protected"):
+            return False
+        # Only an administrator gets the rule's name: see `ToBranch` in Gitea's services/convert/convert.go.
+        name = get_str(branch, "effective_branch_protection_name")
+        response = await self._find(f"/branch_protections/{quote_segment(name)}") if name else None
+        return None if response is None else get_bool(response.object, "require_signed_commits")
 
     async def _list_statuses(self, sha: str) -> Sequence[JsonObject]:
         combined = await self._get(f"/commits/{quote_segment(sha)}/status", {"limit": _PAGE_SIZE})
@@ -235,16 +249,6 @@ class GiteaAdapter(GithubStyleAdapter):
                 ids[name] = get_int((await self._send("POST", "/labels", payload, self._NEEDS.comments)).object, "id")
         chosen: JsonObject = {"labels": [ids[name] for name in labels]}
         await self._send("POST", f"/issues/{pr.number}/labels", chosen, self._NEEDS.comments)
-
-    async def _list_signature_notes(self, pr: PullRequest) -> tuple[str, ...]:
-        """Return notes on what a merge would need if the protected branch requires signed commits.
-
-        Only an administrator can read that setting. A second note is added if the server does not verify the head
-        commit.
-        """
-        verification = await self.get_verification(pr.head.sha)
-        unverified = f"the server does not verify the head ({verification}): give the signing key to the bot's account"
-        return (_SIGNATURE_NOTE,) if verification == "verified" else (_SIGNATURE_NOTE, unverified)
 
     async def _list_blockers(self, pr: PullRequest, branch: JsonObject) -> tuple[str, ...]:
         """Return the reasons why an open pull request cannot be merged. `branch` is its base branch from the API."""

@@ -11,6 +11,7 @@ Quirks:
 
 import re
 from collections.abc import AsyncIterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from typing import ClassVar, Final, Literal
@@ -42,7 +43,12 @@ from gitops_ctl.git.forge.model import (
     select_approvals,
 )
 from gitops_ctl.git.forge.providers.base import TokenPermissions
-from gitops_ctl.git.forge.providers.github_style import GithubStyleAdapter, describe_change_requests, parse_pull
+from gitops_ctl.git.forge.providers.github_style import (
+    GithubStyleAdapter,
+    describe_change_requests,
+    parse_pull,
+    parse_verification,
+)
 from gitops_ctl.git.forge.rest import get_next_link, get_time, quote_segment
 
 WRITE_GAP_S: Final = 1.0
@@ -153,9 +159,24 @@ class GithubAdapter(GithubStyleAdapter):
     async def get_merge_state(self, pr: PullRequest) -> MergeState:
         obj = (await self._get(f"/pulls/{pr.number}")).object
         fresh = self._parse_pull(obj)
-        return MergeState.from_pull(
-            fresh, blocked=await self._list_blockers(fresh, obj) if fresh.state == "open" else ()
-        )
+        if fresh.state != "open":
+            return MergeState.from_pull(fresh, blocked=())
+        state = MergeState.from_pull(fresh, blocked=await self._list_blockers(fresh, obj))
+        if get_str(obj, "mergeable_state") != "blocked":
+            return state
+        return await self._add_verification(state, rule=await self.read_signature_rule(fresh.base.branch))
+
+    async def read_signature_rule(self, branch: str) -> bool | None:
+        """Anyone may read the rulesets, but only an administrator the details of a classic branch protection."""
+        with suppress(ForbiddenOrMissing):  # a private repository on the free plan has no rulesets
+            rules = self._paginate(f"/rules/branches/{quote_segment(branch)}")
+            if "required_signatures" in [get_str(rule, "type") async for rule in rules]:
+                return True
+        response = await self._find(f"/branches/{quote_segment(branch)}")
+        return None if response and get_bool(response.object, "protection", "enabled") else False
+
+    async def get_verification(self, sha: str) -> str:
+        return parse_verification((await self._get(f"/commits/{quote_segment(sha)}", {"per_page": "1"})).object)
 
     async def find_status(self, sha: str, *, context: str) -> StatusState | None:
         states = {get_str(obj, "context"): get_str(obj, "state") for obj in await self._list_statuses(sha)}

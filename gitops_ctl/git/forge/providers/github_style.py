@@ -3,14 +3,16 @@
 from abc import abstractmethod
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from typing import ClassVar
 
 from gitops_ctl.core.errors import Conflict, Forbidden, Refused
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.git.forge.comments import find_account, get_account
 from gitops_ctl.git.forge.model import (
     ActivityMark,
     ForgeRepository,
+    MergeState,
     PullBase,
     PullComment,
     PullHead,
@@ -33,6 +35,10 @@ class GithubStyleAdapter(RestAdapter):
 
     def __init__(self, rest: RestClient, *, project: str) -> None:
         super().__init__(rest, project=project, root="/repos/" + "/".join(map(quote_segment, project.split("/"))))
+
+    @abstractmethod
+    async def get_verification(self, sha: str) -> str:
+        """Return `verified`, or the server's reason for not verifying the signature of a commit."""
 
     @abstractmethod
     def _parse_pull(self, obj: JsonObject) -> PullRequest: ...
@@ -84,6 +90,13 @@ class GithubStyleAdapter(RestAdapter):
             pr = await self._patch(pr, texts if pr.version is None else {**texts, "content_version": pr.version})
         return await self._add_labels(pr, labels or ())
 
+    async def _add_verification(self, state: MergeState, *, rule: bool | None) -> MergeState:
+        """Add what the forge makes of the head's signature, unless `rule` says that the base needs none."""
+        if rule is False:
+            return state
+        result = await self.get_verification(state.head_sha)
+        return replace(state, unverified="" if result == "verified" else result, requires_signatures=bool(rule))
+
     async def _add_labels(self, pr: PullRequest, labels: tuple[str, ...]) -> PullRequest:
         """Add any missing labels, and return the updated pull request. A refusal by the forge is ignored."""
         if set(labels) <= set(pr.labels):
@@ -128,6 +141,12 @@ def parse_pull(obj: JsonObject, *, merged: bool, head_branch: str, repository_id
         merged_at=find_time(obj, "merged_at") if merged else None,
         merged_by=find_account(obj, "merged_by") if merged else None,
     )
+
+
+def parse_verification(commit: JsonObject) -> str:
+    """Return `verified`, or why the forge does not verify the signature of a commit from its API."""
+    result = get_object(commit, "commit", "verification")
+    return "verified" if get_bool(result, "verified") else get_str(result, "reason") or "unverified"
 
 
 def describe_change_requests(reviews: Iterable[PullReview]) -> list[str]:

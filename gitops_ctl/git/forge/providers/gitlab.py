@@ -36,7 +36,7 @@ from gitops_ctl.git.forge.comments import (
     parse_comment,
     parse_status_state,
 )
-from gitops_ctl.git.forge.errors import PullRequestExists, RepositoryUnavailable
+from gitops_ctl.git.forge.errors import ForbiddenOrMissing, PullRequestExists, RepositoryUnavailable
 from gitops_ctl.git.forge.model import (
     ActivityMark,
     ForgeBranch,
@@ -235,6 +235,15 @@ class GitlabAdapter(RestAdapter):
         if blocker == _MERGE_BLOCKERS["not_approved"]:
             blocker = await self._describe_missing_approvals(fresh)
         return MergeState.from_pull(fresh, blocked=(blocker,) if blocker and fresh.state == "open" else ())
+
+    async def read_signature_rule(self, branch: str) -> bool | None:
+        """The rule is for the whole project, and refuses the push (doc/api/project_push_rules.md)."""
+        try:
+            response = await self._find("/push_rule")
+        except ForbiddenOrMissing:
+            return None
+        # The free edition has no such path, and a project without rules answers with null.
+        return bool(response and response.body and get_bool(response.object, "reject_unsigned_commits"))
 
     async def find_status(self, sha: str, *, context: str) -> StatusState | None:
         listed = self._paginate(f"/repository/commits/{quote_segment(sha)}/statuses", {"name": context})

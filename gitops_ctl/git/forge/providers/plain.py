@@ -144,6 +144,9 @@ class PlainAdapter:
         state: PullState = "open" if head else "closed"
         return MergeState(state, head or pr.head.sha, base, None, blocked=("merge it manually",) if head else ())
 
+    async def read_signature_rule(self, branch: str) -> bool | None:
+        return None
+
     async def find_status(self, sha: str, *, context: str) -> StatusState | None:
         return None
 

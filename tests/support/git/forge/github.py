@@ -203,7 +203,8 @@ class FakeGithub:
         name = places["branch"]
         if name not in self.branches:
             return _missing("Branch not found")
-        return {"name": name, "commit": {"sha": self.branches[name]}, "protected": name in self.protected}
+        rules = {"protected": name in self.protected, "protection": {"enabled": name in self.protected}}
+        return {"name": name, "commit": {"sha": self.branches[name]}, **rules}
 
     def _list(self, _: Any, query: Mapping[str, str], __: Any) -> list[Tree]:
         result = [pull for pull in self.pulls if query.get("base") in (None, pull.base)]
