@@ -95,6 +95,7 @@ class ErrorCode(enum.Enum):
     RECOVERY_INVALID = ErrorSpec(1120, "recovery-invalid", "RecoveryInvalid", "make a new recovery commit on top of the branch, and sign it yourself")
     HEAD_UNAVAILABLE = ErrorSpec(1121, "head-unavailable", "HeadUnavailable", "restore the head of the pull request at the forge, or recover; if the commit is already accepted, pin a new root")
     REVIEW_REQUIRED = ErrorSpec(1122, "review-required", "ReviewRequired", "propose the change, and have a colleague approve it with `gitops-ctl review approve`")
+    EMERGENCY_REFUSED = ErrorSpec(1130, "emergency-refused", "EmergencyRefused", "correct the revert, or have a colleague approve it")
 
     # 20xx: the API server
     UNAVAILABLE = ErrorSpec(2001, "unavailable", "Unavailable", "wait; it is retried automatically")

@@ -41,6 +41,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.attribution.introducers import KnownOrigins
 from gitops_ctl.trust.budget import BudgetExhausted, CommitBudget
 from gitops_ctl.trust.changes.fast_path import FAST_PATH_CACHE_SIZE, FastPath, FastPathCache
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict, RecoveryRecord, RefusedCommit, Root
@@ -178,6 +179,7 @@ class _RangeVerification:
         self._signer = ""
         self._verifier: CommitVerifier | None = None
         self._records: list[RecoveryRecord] = []
+        self._emergencies: list[Emergency] = []
         self._stalled: StalledRange | None = None
 
     def require_pinned_root(self) -> TrustPolicy:
@@ -398,6 +400,7 @@ class _RangeVerification:
                 step = load_step(self._graph, self._ahead[index], first_parent=self._accepted)
                 reject_misplaced_recovery(self._store, step.tip, root=request.root.commit)
                 self._verify_step(step, scope=scope, cache_key=cache_key)
+                self._record_emergency(step, scope=scope)
             except CommitRefused as error:
                 # A rejected commit ends the range, unless a later recovery commit takes its place.
                 index += self._skip_to_recovery(error, base=self._accepted, ahead=self._ahead[index:], scope=scope)
@@ -410,6 +413,14 @@ class _RangeVerification:
             if set(policy.revoked) - set(before.revoked):
                 self._reverify(policy)
             self._key_set_digest = policy.key_set_digest
+
+    def _record_emergency(self, step: MainlineStep, *, scope: VerificationScope) -> None:
+        # The rule is asked again, because a merge may have been verified by an earlier call.
+        verifier = self._get_verifier(scope)
+        if verifier.policies.get(step.first_parent).allows_emergencies:
+            verdict = verifier.build_emergency_rule(step).verdict
+            if isinstance(verdict, Emergency):
+                self._emergencies.append(verdict)
 
     def _skip_to_recovery(
         self, error: CommitRefused, *, base: str, ahead: Sequence[str], scope: VerificationScope
@@ -555,6 +566,7 @@ class _RangeVerification:
             signer=self._signer,
             is_pin_used=self._is_pin_used,
             recoveries=tuple(self._records),
+            emergencies=tuple(self._emergencies),
         )
 
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.verify.first_seen import FirstSeen
 from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
@@ -37,6 +38,7 @@ class RangeRequest:
         reviews: the forge's review evidence, by merge commit.
         stored_reviews: the merges whose evidence was stored by an earlier acceptance.
         authority_since: only the commits above this one are audited for authority (ADR 47). None means the root.
+        emergencies: the emergencies up to `accepted`, oldest first. No verdict depends on them.
     """
 
     url: str
@@ -59,6 +61,7 @@ class RangeRequest:
     stored_reviews: frozenset[str] = frozenset()
     accepted_policy_path: str | None = None
     authority_since: str | None = None
+    emergencies: tuple[Emergency, ...] = ()
 
     @property
     def follows_tag(self) -> bool:
@@ -129,6 +132,7 @@ class RangeVerdict:
         is_pin_used: the root has had its chance to replace the accepted commit: it did, or that
             commit was compared with the server's tip under this root.
         recoveries: the recovery commits that this call accepted, oldest first.
+        emergencies: the same for emergencies.
     """
 
     accepted: str | None
@@ -145,3 +149,4 @@ class RangeVerdict:
     signer: str = ""
     is_pin_used: bool = False
     recoveries: tuple[RecoveryRecord, ...] = ()
+    emergencies: tuple[Emergency, ...] = ()

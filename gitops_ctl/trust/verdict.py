@@ -9,6 +9,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.trust.changes.classify import ClassifiedChange
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.policy.keys import KeyOwner
 
 ACCEPTED = "Accepted"
@@ -44,6 +45,7 @@ class VerifiedCommit:
             first is the introducer of the commit's changes.
         decisions: from the first-parent policy; empty if the fast path allowed the commit.
         authors: for an approval, the people whose commits it approves.
+        emergency: set if it is a first-parent commit that is accepted as one.
     """
 
     commit: str
@@ -53,12 +55,15 @@ class VerifiedCommit:
     first_seen: datetime
     decisions: tuple[RuleDecision, ...] = field(default=(), compare=False)
     authors: tuple[str, ...] = ()
+    emergency: Emergency | None = None
 
     @property
     def signer_text(self) -> str:
         """Who is responsible for the commit, such as `alice`, `alice (by KEY OWNER)` or `alice, approved by bob`."""
         principals = ", ".join(self.persons)
         owner = str(self.owner)
+        if self.emergency:
+            return f"{self.emergency.person} alone, in an emergency"
         if self.authors:
             return f"{format_list(self.authors, limit=2)}, approved by {principals}"
         return owner if principals in ("", owner) else f"{principals} (by {owner})"

@@ -37,6 +37,7 @@ RuleVerb = Literal[
     "prune",
     "apps",
     "install",
+    "emergency",
 ]
 """Verbs that a rule can grant. `propose` is not listed, because only proposers have it."""
 
@@ -210,6 +211,8 @@ class PolicyRule(StrictModel):
 
     Defaults to true for approve, activate and recover, and to false otherwise.
     """
+    passes_deny: bool = False
+    """For the verb `emergency`: the revert is also written while a Deny window is active."""
 
     @rule(
         "has(self.paths) || has(self.kinds) || self.verbs.all(v, v == 'merge')",
@@ -224,6 +227,20 @@ class PolicyRule(StrictModel):
     )
     def _merge_is_unscoped(self) -> bool:
         return "merge" not in self.verbs or (self.kinds is None and self.paths in (None, ("**",)))
+
+    @rule(
+        "!has(self.passesDeny) || !self.passesDeny || self.verbs.exists(v, v == 'emergency')",
+        message="passesDeny has an effect only in a rule for the verb emergency",
+    )
+    def _passes_deny_in_an_emergency(self) -> bool:
+        return not self.passes_deny or "emergency" in self.verbs
+
+    @rule(
+        "!self.verbs.exists(v, v == 'emergency') || !has(self.threshold) || self.threshold == 1",
+        message="emergency is the verb of one person alone, so its rule cannot have a threshold",
+    )
+    def _emergency_needs_one_person(self) -> bool:
+        return "emergency" not in self.verbs or self.threshold == 1
 
 
 class Merges(StrictModel):

@@ -42,9 +42,15 @@ def commit_options(function: Callable[..., Any]) -> Callable[..., Any]:
 @enforce_option
 @unconfirmed_option
 @allow_outage_option
+@click.option("--emergency", metavar="REASON", help="Sign the uncommitted revert of a recent change without a review.")
 @commit_options
 def commit(
-    devices: tuple[str, ...], enforce: bool, unconfirmed: tuple[str, ...], directory: Path, request: CommitRequest
+    devices: tuple[str, ...],
+    enforce: bool,
+    unconfirmed: tuple[str, ...],
+    emergency: str | None,
+    directory: Path,
+    request: CommitRequest,
 ) -> None:
     """Resolve and check the edited data, show what changes on each device, and sign a commit.
 
@@ -57,11 +63,20 @@ def commit(
     If review is on, the commit goes to a branch review/NAME, which is pushed, and waits for `gitops-ctl review approve`.
     With a forge, a commit on a work branch stays there, for a pull request.
 
+    With --emergency, a person who has that verb commits `git revert -m 1 --no-commit COMMIT` without a review.
+
     Exit code: 0 if it is committed or proposed, or there is nothing to commit, 1 if it is refused.
     """
     if devices and not enforce:
         raise click.UsageError("DEVICE needs --enforce; the commit always has the edits of all devices")
+    if emergency is not None and (enforce or unconfirmed or request.allow_outage or request.deleted_values):
+        raise click.UsageError("--emergency only reverts: it cannot enforce, consent to anything, or remove values")
     with open_checkout(directory) as checkout, pause_gc():
+        if emergency is not None:
+            from gitops_ctl.cli.commit.emergency import commit_emergency  # noqa: PLC0415 - it loads the GitSource's code
+
+            commit_emergency(checkout, request, emergency)
+            return
         enforced = devices if enforce else None
         edits = plan_late_answer(checkout, devices, request.deleted_values, request.target)
         commit_change(checkout, request, edits=edits, enforced=enforced, unconfirmed=unconfirmed)

@@ -163,9 +163,9 @@ def commit_change(
         unconfirmed: the devices that from now on take writes which they cannot roll back.
         tree: the working tree, if the caller has read it already to plan its edits.
     """
-    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree)
+    open_edited = partial(open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=tree)
     choose = partial(choose_removal, choice=request.deleted_values, may_ask=not request.yes)
-    with _open_previewed(checkout, open_draft, edits, request.target, choose, device=request.device) as previewed:
+    with _open_previewed(checkout, open_edited, edits, request.target, choose, device=request.device) as previewed:
         return _commit_draft(checkout, previewed, request) if previewed else ""
 
 
@@ -180,9 +180,9 @@ def preview_change(  # noqa: PLR0913 - the options of `plan`
     deleted_values: str | None = None,
 ) -> ChangePreview | None:
     """Do what `commit_change` does before it asks. Return the preview, or None if there is nothing to commit."""
-    open_draft = partial(_open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=None)
+    open_edited = partial(open_draft, checkout, enforced=enforced, unconfirmed=unconfirmed, tree=None)
     choose = partial(choose_removal, choice=deleted_values or "leave", may_ask=False)
-    with _open_previewed(checkout, open_draft, edits, target, choose) as previewed:
+    with _open_previewed(checkout, open_edited, edits, target, choose) as previewed:
         if previewed is None:
             return None
 
@@ -198,7 +198,7 @@ def preview_change(  # noqa: PLR0913 - the options of `plan`
 @contextmanager
 def _open_previewed(
     checkout: Checkout,
-    open_draft: Callable[..., AbstractContextManager[tuple[CommitDraft, list[DirectoryUpdate]]]],
+    open_edited: Callable[..., AbstractContextManager[tuple[CommitDraft, list[DirectoryUpdate]]]],
     edits: Mapping[str, bytes | None],
     target: ClusterTarget,
     choose: Callable[[Sequence[DeviceDiff]], bool],
@@ -210,7 +210,7 @@ def _open_previewed(
     `choose` says whether the commit is to remove the values that would stay because Git does not own them. With
     `device`, only the warnings about that one are shown, and the check of the files prints nothing unless it fails.
     """
-    with open_draft(edits=edits) as (draft, updates):
+    with open_edited(edits=edits) as (draft, updates):
         previewed = _check_and_preview(checkout, draft, updates, target, device)
         lists = _choose_removal_lists(previewed, target.namespace, choose) if previewed else {}
         left = _list_left(checkout, previewed, lists, target.namespace) if previewed else []
@@ -222,7 +222,7 @@ def _open_previewed(
 
     files = apply_edits(open_work_tree(checkout.path), edits).files
     answers = plan_leaving(files, left, draft.parent, plan_removals(files, previewed.changed.after, lists))
-    with open_draft(edits={**edits, **answers}) as (draft, updates):
+    with open_edited(edits={**edits, **answers}) as (draft, updates):
         yield _check_and_preview(checkout, draft, updates, target, device)
 
 
@@ -266,7 +266,7 @@ def _choose_removal_lists(
 
 
 @contextmanager
-def _open_draft(
+def open_draft(
     checkout: Checkout,
     *,
     edits: Mapping[str, bytes | None],

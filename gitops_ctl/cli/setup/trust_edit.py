@@ -181,6 +181,7 @@ def add_key(file: _PolicyFile, *, name: str, key: str) -> bytes:
 )
 @click.option("--threshold", type=click.IntRange(1, 10), default=1, help="Number of people who must agree.")
 @click.option("--distinct-from-author", is_flag=True, help="Require a person other than the author.")
+@click.option("--passes-deny", is_flag=True, help="For the verb emergency: write also during a Deny window.")
 @_edit_policy
 def add_rule(  # noqa: PLR0913 - one parameter per option
     file: _PolicyFile,
@@ -192,6 +193,7 @@ def add_rule(  # noqa: PLR0913 - one parameter per option
     kinds: Sequence[str],
     threshold: int,
     distinct_from_author: bool,
+    passes_deny: bool,
 ) -> bytes:
     """Add a rule. Without --path and --kind, it applies to the whole repository.
 
@@ -210,6 +212,7 @@ def add_rule(  # noqa: PLR0913 - one parameter per option
         "roles": list(roles),
         "threshold": threshold if threshold > 1 else None,
         "distinctFromAuthor": distinct_from_author,
+        "passesDeny": passes_deny,
     }
     rule: JsonObject = {name: value for name, value in fields.items() if value}
     return editing.add_rule(text, rule, policy_path=file.path)

@@ -131,6 +131,28 @@ def replay_merge(
     return tuple(sorted(changes, key=lambda change: (change.path, change.old.id if change.old else "")))
 
 
+def merge_text(store: ObjectStore, *, base: TreeEntry, ours: TreeEntry, theirs: TreeEntry) -> tuple[bool, bytes | None]:
+    """Merge three versions of a file by lines. Return whether that has no conflict, and the text with any markers.
+
+    The text is None if a version is no regular file, is binary or is too large.
+    """
+    if not all(side.is_file and _is_mergeable(store, side.id) for side in (base, ours, theirs)):
+        return False, None
+    entries = (
+        pygit2.IndexEntry(side.name, pygit2.Oid(hex=side.id), FileMode(side.mode)) for side in (base, ours, theirs)
+    )
+    try:
+        result = store.repository.merge_file_from_index(*entries)
+    except UnicodeDecodeError, RuntimeError:  # RuntimeError is raised for an empty result
+        return False, None
+    return result.automergeable, result.contents.encode()
+
+
+def _is_mergeable(store: ObjectStore, blob_id: str) -> bool:
+    # Content merged for a base is not in the store. pygit2 truncates merged text at the first NUL byte.
+    return store.contains(blob_id) and store.size(blob_id) <= MAX_CONTENT_BYTES and b"\0" not in store.blob(blob_id)
+
+
 class _Replay:
     """Merges trees, keeping the results in memory."""
 
@@ -227,7 +249,7 @@ class _Replay:
     def _merge_content(self, path_sides: MergeSides, path: str) -> Side:
         """Merge a file's text and return its mode and blob ID; None on a conflict, or if it is binary or too large."""
         sides = [side for side in (path_sides.base, path_sides.ours, path_sides.theirs) if side is not None]
-        if any(not self._is_mergeable(oid.hex()) for _, oid in sides):
+        if any(not _is_mergeable(self._store, oid.hex()) for _, oid in sides):
             return None
         base, ours, theirs = (
             pygit2.IndexEntry(path, pygit2.Oid(raw=oid), FileMode(int(mode, 8))) for mode, oid in sides
@@ -249,14 +271,6 @@ class _Replay:
             AutoMergedFile(path, *(TreeEntry(name, int(mode, 8), oid.hex()) for mode, oid in (*sides, merged_side)))
         )
         return merged_side
-
-    def _is_mergeable(self, blob_id: str) -> bool:
-        # Content merged for a base is not in the store. pygit2 truncates merged text at the first NUL byte.
-        return (
-            self._store.contains(blob_id)
-            and self._store.size(blob_id) <= MAX_CONTENT_BYTES
-            and b"\0" not in self._store.blob(blob_id)
-        )
 
     def _store_tree(self, entries: dict[bytes, Side]) -> str:
         present = [(side[0], name, side[1]) for name, side in entries.items() if side is not None]

@@ -20,6 +20,7 @@ ANY_DEVICE_CONFIG = GroupKind(CONFIG_GROUP, "AnyDeviceConfig")
 POLICY_LIMIT_BYTES = 1024 * 1024
 ORDINARY_VERBS = frozenset({"edit", "delete"})
 """The verbs of files without documents, and of documents without special verbs."""
+EMERGENCY_VERB = "emergency"
 DISTINCT_BY_DEFAULT = frozenset({"approve", "activate", "recover"})
 
 
@@ -48,6 +49,7 @@ class PolicyRule:
     roles: tuple[str, ...]
     threshold: int = 1
     distinct: bool | None = None
+    passes_deny: bool = False
     text: str = field(init=False, repr=False, compare=False)
     """The rule's name in messages and records."""
 
@@ -178,6 +180,11 @@ class TrustPolicy:
     def has_forge(self) -> bool:
         """True if the policy lists a key with which a forge signs its merges."""
         return self.merges is not None and self.merges.has_keys
+
+    @property
+    def allows_emergencies(self) -> bool:
+        """True if a rule has the verb `emergency`."""
+        return any(EMERGENCY_VERB in rule.verbs for rule in self.rules)
 
     def find_rule(self, *, path: str, verb: str, kind: GroupKind | None) -> PolicyRule | None:
         """Return the first matching rule. None means that the change is denied."""

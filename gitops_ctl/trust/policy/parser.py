@@ -301,6 +301,7 @@ class _PolicyParser:
             roles=rule.roles,
             threshold=rule.threshold,
             distinct=rule.distinct_from_author,
+            passes_deny=rule.passes_deny,
         )
 
     def _parse_revocations(self, model: TrustPolicyDocument) -> Iterator[Revocation]:

@@ -7,7 +7,8 @@ The principal, whose roles are checked, is the signer. For a proposer's commit, 
 brings it in. For a commit that the forge signed, it is the reviewers of the pull request (see `adoption`).
 A proposer's commit that writes the resolved files for other people's data has further rules (see `completion`).
 
-If the policy requires review, a first-parent commit must also be approved or a plain revert (see `second_person`).
+If the policy requires review, a first-parent commit must also be approved or a plain revert (see `second_person`),
+unless it is an emergency (see `trust.emergency`).
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -28,6 +29,8 @@ from gitops_ctl.trust.changes.fast_path import FastPath
 from gitops_ctl.trust.changes.lookalike_paths import reject_lookalikes
 from gitops_ctl.trust.changes.model import WHOLE
 from gitops_ctl.trust.changes.verbs import CONSENT_KIND, get_authorized_fields, get_field_verb
+from gitops_ctl.trust.emergency.declaration import read_ratified_commit
+from gitops_ctl.trust.emergency.rule import EmergencyRule
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import TrustPolicy
@@ -118,9 +121,10 @@ class CommitVerifier:
                 decisions=decisions,
             )
 
-            # While review is on, a commit of the main branch also needs the approval of a second person.
-            if raw.id == step.tip and self.policies.get(step.first_parent).requires_review:
-                verified = self.get_approval(step).require(verified, own_changes=paths, fast_path=self._fast_path)
+            # A commit of the main branch may also need the approval of a second person.
+            if raw.id == step.tip:
+                require = partial(self.get_approval(step).require, own_changes=paths, fast_path=self._fast_path)
+                verified = self.build_emergency_rule(step).apply(verified, require_approval=require)
             return verified
         except CommitRefused as error:
             if principal is not None:
@@ -240,6 +244,11 @@ class CommitVerifier:
             known = StepApproval(self._store, self._documents, self.scope, step, policy, get_principal)
             self._approval = known
         return known
+
+    def build_emergency_rule(self, step: MainlineStep) -> EmergencyRule:
+        """Return the rule that says whether a first-parent commit is an emergency."""
+        policy = self.policies.get(step.first_parent)
+        return EmergencyRule(self._store, self._documents, self._graph, self.scope, step, policy, self.get_principal)
 
     def _is_allowed_by_fast_path(self, raw: RawCommit, *, principal: Principal, paths: Sequence[PathChange]) -> bool:
         if self._fast_path is None or principal.owner.kind is not OwnerKind.PERSON or len(raw.parents) != 1:
@@ -389,7 +398,7 @@ class CommitVerifier:
             owner = self.get_signer(raw, policy=policy).key.owner
             paths = policy.proposers[owner.name].paths
             for change in changes:
-                if not any(glob.matches(change.path) for glob in paths):
+                if not read_ratified_commit(change.path) and not any(glob.matches(change.path) for glob in paths):
                     hint = f"add the file to the `paths` of {owner.name}, under `proposers` in {policy.path}"
                     raise _build_denial(raw.id, f"{owner} may not propose a change of {change.path}", hint=hint)
 

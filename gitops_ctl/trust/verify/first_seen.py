@@ -6,7 +6,10 @@ The list is bounded. Entries are dropped so that a time can only become later, a
 
 from dataclasses import dataclass
 from datetime import datetime
+from itertools import pairwise
 from typing import Self
+
+from gitops_ctl.trust.emergency.declaration import PERIOD
 
 MAX_TIPS = 200
 
@@ -36,6 +39,14 @@ def _thin_out(tips: tuple[SeenTip, ...]) -> tuple[SeenTip, ...]:
     """Reduce the list to `MAX_TIPS` by dropping the entries closest in time to their successor. The newest stays."""
     kept = list(tips)
     while len(kept) > MAX_TIPS:
-        gaps = [kept[index + 1].at - kept[index].at for index in range(len(kept) - 1)]
-        del kept[gaps.index(min(gaps))]
+        costs = [(_ends_recent_hour(tip, later, now=kept[-1].at), later.at - tip.at) for tip, later in pairwise(kept)]
+        del kept[costs.index(min(costs))]
     return tuple(kept)
+
+
+def _ends_recent_hour(tip: SeenTip, later: SeenTip, *, now: datetime) -> bool:
+    """Return True for the last entry of an hour, if dropping it would move its commits into the last 72 hours.
+
+    Otherwise each push could move them on, and a change would stay young enough for an emergency for ever.
+    """
+    return now - later.at <= PERIOD and tip.at.timestamp() // 3600 != later.at.timestamp() // 3600

@@ -4,13 +4,19 @@ If a commit both edited the data and began to enforce it, Git would also take ba
 have the edit would then keep it, and be only compared.
 """
 
+from itertools import takewhile
 from pathlib import Path
 
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.spacing import format_spaced, is_spaced
+from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.emergency.switch_data import GENERATED_FIELDS, SwitchDataFiles, get_generated, list_settings
 from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolvedFiles, open_commit_tree
 
 
@@ -35,6 +41,51 @@ def list_kept_enforced(checkout: Checkout, tree: RepositoryTree, resolved: Resol
         for old, new in pairs
         if _get_policy(old) in ("revert", "apply") and _get_policy(new) == "report"
     ]
+
+
+def plan_kept_files(checkout: Checkout) -> dict[str, bytes | None]:
+    """Return the edits that limit an uncommitted revert to switch data and generated fields, as an emergency must be.
+
+    A file that was edited after the revert is left alone.
+    """
+    if not _is_reverting(checkout):
+        return {}
+
+    store = checkout.store
+    head = store.links(checkout.commit("HEAD")).tree
+    reverted = store.links(checkout.commit("REVERT_HEAD"))
+    before = store.links(reverted.parents[0]).tree
+    data = SwitchDataFiles(store, head, before)
+    staged, edited = (
+        set(run_git("diff", *options, "--no-renames", "--name-only", "-z", directory=checkout.path).split("\0"))
+        for options in (("--cached",), ())
+    )
+
+    edits: dict[str, bytes | None] = {}
+    for change in diff_trees(store, before, reverted.tree):
+        if change.path not in staged - edited or data.includes(change.path, change.old, change.new):
+            continue
+        entry = find_entry(store, head, change.path)
+        file = checkout.path / change.path
+        text = file.read_bytes() if file.is_file() else None
+        kept = _keep_settings(change.path, store.blob(entry.id) if entry else None, text)
+        if kept != text:
+            edits[change.path] = kept
+    return edits
+
+
+def _keep_settings(path: str, committed: bytes | None, reverted: bytes | None) -> bytes | None:
+    """Return a device's configuration with only its generated fields reverted, and any other file as it is committed."""
+    old, new = ([item.tree for item in load(text or b"", file=path).documents] for text in (committed, reverted))
+    if committed is None or all(get_str(item, "kind") not in DRIVER_BY_CONFIG_KIND for item in old):
+        return committed
+    if len(old) != 1 or len(new) != 1 or list_settings(old[0]) == list_settings(new[0]):
+        return reverted
+
+    settings = {name: value for name, value in get_object(old[0], "spec").items() if name not in GENERATED_FIELDS}
+    document = {**old[0], "spec": {**settings, **get_generated(new[0])}}
+    header = b"".join(takewhile(lambda line: line.startswith(b"#"), committed.splitlines(keepends=True)))
+    return header + (format_spaced(document) if is_spaced(committed) else format_yaml(document)).encode()
 
 
 def describe_revert(checkout: Checkout) -> str:

@@ -36,6 +36,7 @@ VERDICTS = {  # without Accepted, which is no error
     "RecoveryInvalid",
     "HeadUnavailable",
     "ReviewRequired",
+    "EmergencyRefused",
 }
 HELD = {
     "DocumentInvalid",
