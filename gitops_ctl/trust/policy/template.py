@@ -34,6 +34,7 @@ _FURTHER_VERBS = (
     "mass-removal",
     "management-change",
     "install",
+    "emergency",
 )
 _CONFIG_KIND = str(ANY_DEVICE_CONFIG)
 DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
