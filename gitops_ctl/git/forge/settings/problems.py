@@ -49,6 +49,8 @@ def find_problems(settings: ForgeSettings, policy: TrustPolicy | None, *, check:
     yield from _check_signing(settings, policy)
     yield from _check_methods(settings, policy)
     yield from _check_protection(settings.protection, policy, check)
+    if policy and policy.allows_emergencies:
+        yield from _check_emergency(settings, policy, check)
 
     if policy and policy.merges and (unknown := [name for name, item in policy.people.items() if not item.accounts]):
         message = f"approvals by {', '.join(unknown)} do not count, because the trust policy lacks their accounts"
@@ -93,10 +95,27 @@ def _check_methods(settings: ForgeSettings, policy: TrustPolicy | None) -> Itera
         yield SettingProblem("merge methods", "the trust policy accepts none that is on", fix, is_blocking=True)
 
 
+def _check_emergency(settings: ForgeSettings, policy: TrustPolicy, check: str) -> Iterator[SettingProblem]:
+    """Yield what would keep one person from merging an emergency revert."""
+    approvals = settings.protection.approvals
+    fix = f"require the status {check} and no approval, or let the people on call bypass that rule"
+    if approvals is None:
+        yield SettingProblem("emergency", "the required approvals cannot be read, and one would block a revert", fix)
+    elif approvals:
+        yield SettingProblem("emergency", "the branch requires an approval, which blocks the merge of a revert", fix)
+
+    if policy.merges and policy.merges.allow_squash and MergeMethod.SQUASH in (settings.methods or {}).values():
+        message = "a squash of a revert needs an approval, so its check stays pending while the forge offers one"
+        yield SettingProblem("emergency", message, "turn squash merges off in the project's settings")
+
+
 def _check_protection(protection: BranchProtection, policy: TrustPolicy | None, check: str) -> Iterator[SettingProblem]:
     if not protection.requires_check:
         fix = f'protect the branch, and require the status {check}; on GitLab, turn on "Pipelines must succeed"'
         yield SettingProblem("check", "a pull request whose check fails can be merged", fix)
+
+    if policy and policy.allows_emergencies and protection.requires_check:
+        return  # the check holds back each merge that lacks an approval
 
     needed = policy.merges.require_reviews if policy and policy.merges else 0
     fix = f"protect the branch, set its required approvals to {needed}, and dismiss them on a push"

@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.http import HttpResponse
 from gitops_ctl.git.forge.address import ForgeAddress, find_address, parse_project_url
+from gitops_ctl.git.forge.settings.model import BranchProtection, ForgeSettings, MergeMethod
 from gitops_ctl.git.forge.settings.problems import find_problems, list_unlisted_keys
 from gitops_ctl.git.forge.settings.readers import build_settings_reader
 from gitops_ctl.trust.policy.editing import add_person
@@ -15,6 +16,7 @@ from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey, read_key_entries
 from gitops_ctl.trust.policy.template import render_initial_policy
 from gitops_ctl.workflows.forge import policy as edits
+from tests.support.trust.emergency import build_policy
 from tests.support.trust.scenario import POLICY_PATH, usual_team
 
 CHECK = "gitops-ctl/check"
@@ -50,6 +52,23 @@ async def list_problems(provider, pages, policy):
     assert await reader.read_methods("main") == settings.methods
     problems = find_problems(settings, load_policy(policy, path=POLICY_PATH), check=CHECK)
     return {problem.setting: problem.is_blocking for problem in problems}
+
+
+@pytest.mark.parametrize(
+    ("approvals", "methods", "count"),
+    [(0, ["merge"], 0), (1, ["merge"], 1), (None, ["merge"], 1), (0, ["merge", "squash"], 1)],
+)
+def test_what_would_block_an_emergency_revert_is_named(approvals, methods, count):
+    settings = ForgeSettings(
+        methods={name: MergeMethod(name) for name in methods},
+        signing_key="",
+        signs_merges=True,
+        signing_fix="",
+        protection=BranchProtection(approvals=approvals, requires_check=True),
+        may_push=True,
+    )
+    problems = find_problems(settings, load_policy(build_policy().encode()), check=CHECK)
+    assert [problem.setting for problem in problems] == ["emergency"] * count
 
 
 REVIEWS = {
