@@ -64,6 +64,7 @@ nav:
       - howto/diagnose.md
       - howto/show-commands.md
       - howto/history.md
+      - howto/audit.md
       - howto/replace-switches.md
       - reference/iosxr.md
   - Upgrades:

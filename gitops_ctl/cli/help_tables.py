@@ -47,6 +47,7 @@ EXAMPLES: Final[Mapping[str, Mapping[str, str]]] = {
     "history": {
         "history": "list the changes of all switches",
         "history access-1 --since 7d": "list the changes of one switch in the last week",
+        "history access-1 --on tuesday": "see who approved what ran on it last Tuesday",
     },
     "init": {"init network": "create a repository in the directory network"},
     "lab site": {"lab site": "start a forge, the controller, simulated switches and a Talos cluster"},

@@ -1,6 +1,8 @@
 """The timeline of a device's running configuration. This reads Git and uses CPU, so call it in a thread."""
 
 import tempfile
+from collections.abc import Sequence, Set
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import pairwise
 from pathlib import Path
@@ -8,11 +10,16 @@ from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git_unattended
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.history.location import open_location
 from gitops_ctl.devices.config.history.model import HistoryEntry
 from gitops_ctl.devices.config.history.states import diff_commands
+from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.web.commits import find_checkout
+from gitops_ctl.workflows.approvals.writes import ApprovalReader, CommitApproval
+from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _MAX_ENTRIES: Final = 10
 _MAX_LINES: Final = 200
@@ -35,6 +42,15 @@ class DeviceTimeline:
     entries: tuple[ShownEntry, ...] = ()
     total: int = 0
     error: str = ""
+
+
+def read_approvals(directories: Sequence[Path], source: JsonObject, commits: Set[str]) -> dict[str, CommitApproval]:
+    """Return who wrote and approved each commit of a GitSource. That is unknown without a current checkout."""
+    if commits and (accepted := get_accepted_commit(source)):
+        with suppress(GitopsError), open_checkout(find_checkout(directories, source)) as checkout:
+            reader = ApprovalReader(checkout, accepted, source)
+            return {commit: reader.read(commit) for commit in commits}
+    return dict.fromkeys(commits, CommitApproval())
 
 
 def read_timeline(device: NamespacedName, *, location: str) -> DeviceTimeline:

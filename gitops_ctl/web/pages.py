@@ -36,6 +36,7 @@ from gitops_ctl.web.snapshot import LISTED, Snapshot
 from gitops_ctl.web.summaries import is_open_proposal
 from gitops_ctl.web.timelines import build_timelines
 from gitops_ctl.web.waits import Wait
+from gitops_ctl.workflows.approvals.notes import format_fetch_command
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 
 _ACTIVITY_ROWS: Final = 10
@@ -221,14 +222,20 @@ async def _build_device(request: PageRequest) -> Values:
     waits = request.state.list_waits(row.device, *row.configs)
     device = snapshot.get_objects(resources.DEVICE).get(row.key, EMPTY)
     seen = get_objects(device, "status", "healthObservation", "network", "neighbors")
+    commits = {commit for obj in objects for commit in list_commits(obj)}
+
+    # Whoever may not read the declared configuration may not read the running one.
+    timeline = await reader.read_timeline(row.key) if row.configs and reader.options.history else None
+    recorded = [item.entry.origin.commit for item in timeline.entries] if timeline else []
     return {
         "row": row,
         "waits": waits,
         "shown": {get_key(obj)[1]: await reader.read_configuration(obj) for obj in objects},
         "neighbors": [item for item in seen if get_str(item, "source") in DISCOVERY_SOURCES],
-        "subjects": await reader.read_subjects(request.state, (item for obj in objects for item in list_commits(obj))),
-        # Whoever may not read the declared configuration may not read the running one.
-        "timeline": await reader.read_timeline(row.key) if row.configs and reader.options.history else None,
+        "subjects": await reader.read_subjects(request.state, commits),
+        "approvals": await reader.read_approvals(request.state, objects, commits.union(recorded)),
+        "notes_command": format_fetch_command("origin"),
+        "timeline": timeline,
     }
 
 

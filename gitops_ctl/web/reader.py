@@ -9,7 +9,7 @@ from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, NotFound, Unavailable
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.jobs.state import Key, get_key
@@ -22,11 +22,12 @@ from gitops_ctl.web.commit_changes import CommitChanges, CommitChangesReader, Co
 from gitops_ctl.web.commit_progress import CommitTracker
 from gitops_ctl.web.commits import CommitReader, CommitRow, SourceHistory, find_checkout, read_subjects
 from gitops_ctl.web.device_groups import DeviceGroups, read_device_groups
-from gitops_ctl.web.device_history import DeviceTimeline, read_timeline
+from gitops_ctl.web.device_history import DeviceTimeline, read_approvals, read_timeline
 from gitops_ctl.web.devices import DeviceRow, build_device_rows
 from gitops_ctl.web.objects import HealthReader, fetch_declaring_files
 from gitops_ctl.web.snapshot import Snapshot, fetch_snapshot
 from gitops_ctl.web.waits import Wait, list_waits
+from gitops_ctl.workflows.approvals.writes import CommitApproval
 from gitops_ctl.workflows.changes.cluster_view import get_accepted_commit
 from gitops_ctl.workflows.status.manager import fetch_manager_hint
 
@@ -197,6 +198,16 @@ class ViewReader:
         """Return the subject line of each commit that is in a checkout of a source that the viewer may list."""
         sources = list(state.snapshot.get_objects(resources.GIT_SOURCE).values())
         return await asyncio.to_thread(read_subjects, self.options.directories, sources, set(commits) - {""})
+
+    async def read_approvals(
+        self, state: ClusterState, configs: Iterable[JsonObject], commits: Iterable[str]
+    ) -> Mapping[str, CommitApproval]:
+        """Return who wrote and approved each commit, by the source of these configurations, if the viewer may list it."""
+        sources = state.snapshot.get_objects(resources.GIT_SOURCE)
+        keys = ((owner.namespace, owner.source) for owner in map(parse_owner, configs) if owner)
+        source = next((sources[key] for key in keys if key in sources), EMPTY)
+        async with self._git_lock:
+            return await asyncio.to_thread(read_approvals, self.options.directories, source, set(commits) - {""})
 
     async def read_history(self, source: JsonObject) -> SourceHistory:
         async with self._git_lock:

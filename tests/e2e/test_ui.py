@@ -218,7 +218,7 @@ async def test_a_device_shows_its_drift_in_the_keys_of_the_data_and_a_hostile_va
     assert "interface TenGigabitEthernet1/1/1" in await browser.read_texts(".pending .commands pre")
     assert "hostname access-b1" in await browser.read_texts(".intended pre")
     (write,) = await browser.read_rows(".writes")
-    assert (write["Result"], write["Signer"]) == ("Applied", NETWORK)
+    assert (write["Result"], write["Author"]) == ("Applied", NETWORK)
     await browser.click(".writes .subject")
     await check_page(browser, "commit")
     assert [row["Stage"] for row in await browser.read_rows("#progress")] == ["Applied"] * 3

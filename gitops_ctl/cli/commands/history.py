@@ -1,19 +1,22 @@
 """`gitops-ctl history` and `search`: the changes and the configurations of all devices."""
 
 import re
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from datetime import timedelta
+from dataclasses import replace
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Final
 
 import click
 import pygit2
+from click.core import ParameterSource
 
 from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_DEVICES, MAX_HISTORY_RESULTS
 from gitops_ctl.api.object_names import build_object_name, validate_name
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
+from gitops_ctl.cli.history_approvals import HistoryApprovals, parse_day, read_approvals
 from gitops_ctl.cli.nac.history_command import format_entry_json
 from gitops_ctl.cli.nac.history_source import list_locations, location_option, parse_time
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -25,6 +28,7 @@ from gitops_ctl.core.ids import sort_names
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.history.day import select_period
 from gitops_ctl.devices.config.history.model import (
     LOSS_NOTE,
     DeviceChange,
@@ -38,6 +42,7 @@ from gitops_ctl.devices.config.history.queries import DEFAULT_CHANGES, DEFAULT_M
 from gitops_ctl.devices.config.history.reader import HistoryReader
 from gitops_ctl.devices.yang.listing import format_paths
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.workflows.approvals.writes import CommitApproval
 
 _EXIT_INCOMPLETE: Final = 2
 _SHOWN_GAPS: Final = 20
@@ -45,12 +50,16 @@ _CURRENT: Final = timedelta(minutes=2)
 """An answer that is complete up to so short a time ago gets no note about its age."""
 _LIMIT: Final = click.IntRange(1, MAX_HISTORY_RESULTS)
 _COMMIT_ID: Final = re.compile("[0-9a-f]{40}")
+_COLUMNS: Final = ("READ AT", "DEVICE", "ID", "WHO", "APPROVED BY", "PULL REQUEST", "CHANGE")
 _OWN_WRITES: Final = {"Drift": "drift repaired", "SecretRotation": "secret changed"}
 
 
 @click.command()
 @click.argument("devices", nargs=-1, metavar="[DEVICE]...")
 @click.option("--since", metavar="WHEN", default="7d", show_default=True, help="An age, or a time such as 2026-03-01.")
+@click.option(
+    "--on", "day", metavar="DAY", help="List what ran on each DEVICE on a day, such as tuesday or 2026-03-03."
+)
 @click.option("--limit", type=_LIMIT, default=DEFAULT_CHANGES, show_default=True, help="The most entries to list.")
 @location_option
 @checkout_option
@@ -60,6 +69,7 @@ def history(  # noqa: PLR0913 - one parameter per option
     *,
     devices: tuple[str, ...],
     since: str,
+    day: str | None,
     limit: int,
     output: OutputFormat,
     location: str,
@@ -71,28 +81,58 @@ def history(  # noqa: PLR0913 - one parameter per option
     A commit that changed several devices has one row; `-o wide` has one for each device. `gitops-ctl nac history
     DEVICE --show ID` shows all that an entry changed.
 
-    Exit code: 0 if the list is complete, 2 if it may lack something, for example because a device is unreachable.
+    The authors, approvers and pull request of a commit come from your checkout, which is fetched if it lacks them.
+    --on lists the entries of that day, and the earlier ones back to the write with which the day began.
+
+    Exit code: 0 if the list is complete, 2 if it may lack something, for example because a device is unreachable, or
+    with --on, because an approval is unknown.
     """
     names = _parse_devices(devices)
-    start = parse_time(since, SystemClock().wall())
+    now = SystemClock().wall()
+    start, end = (parse_time(since, now), None) if day is None else _parse_day_option(day, names, now=now)
     answer = _ask(
-        lambda reader: reader.list_changes(names, since=start, limit=limit),
+        # The write with which a day began can be of any age.
+        lambda reader: reader.list_changes(names, since=None if end else start, limit=limit),
         location=location,
         directory=directory,
         target=target,
     )
-    subjects = _read_subjects(directory, answer.changes)
-    changes = [_format_change_json(change, subjects) for change in answer.changes]
-    data: JsonObject = {"since": to_rfc3339(start), "changes": changes, **_format_coverage_json(answer)}
-    groups = _group(answer.changes) if output is OutputFormat.TABLE else [[change] for change in answer.changes]
-    rows = tuple(row for group in groups for row in _format_rows(group, subjects))
+    whole = answer.changes if end else ()
+    if end:
+        answer = replace(answer, changes=tuple(select_period(whole, start=start, end=end)))
+
+    approvals = read_approvals(answer.changes, whole=whole, directory=directory, target=None if location else target)
+    subjects = _read_subjects(directory, approvals.by_commit)
+    data: JsonObject = {
+        "since": to_rfc3339(start),
+        "until": to_rfc3339(end) if end else None,
+        "changes": [_format_change_json(change, subjects, approvals) for change in answer.changes],
+        **_format_coverage_json(answer),
+    }
+    is_grouped = output is OutputFormat.TABLE and not end
+    groups = _group(answer.changes) if is_grouped else [[change] for change in answer.changes]
+    rows = [row for group in groups for row in _format_rows(group, subjects, approvals)]
     if rows or not output.is_table:
-        table = Table(("READ AT", "DEVICE", "ID", "WHO", "CHANGE"), rows)
         ids = [c.entry.id[:12] for c in answer.changes]
-        write_result(CommandResult("History", data, table, tuple(ids)), form=output)
+        write_result(CommandResult("History", data, _build_table(rows), tuple(ids)), form=output)
+    elif end:
+        echo(f"Nothing is recorded before {to_rfc3339(end)}.")
     else:
         echo(f"No change is recorded since {to_rfc3339(start)}.")
-    return _report_coverage(answer, cut=f"only the newest {limit} entries are listed; name devices, or a later --since")
+
+    remedy = "name fewer devices, or raise --limit" if end else "name devices, or a later --since"
+    code = _report_coverage(answer, cut=f"only the newest {limit} entries are listed; {remedy}")
+    if unknown := [commit[:12] for commit in approvals.list_unknown()]:
+        echo(f"the approvers of {format_list(unknown)} are unknown: {approvals.problem}", err=True)
+    return _EXIT_INCOMPLETE if unknown and end else code
+
+
+def _parse_day_option(day: str, names: Sequence[str], *, now: datetime) -> tuple[datetime, datetime]:
+    if not names:
+        raise click.UsageError("--on needs the name of a device, as in `gitops-ctl history access-1 --on tuesday`")
+    if click.get_current_context().get_parameter_source("since") is not ParameterSource.DEFAULT:
+        raise click.UsageError("give either --on or --since")
+    return parse_day(day, now)
 
 
 @click.command()
@@ -188,9 +228,8 @@ def _ask(
     return run_async(job(HistoryReader(None, target.namespace, locations=locations, git=run_git)))
 
 
-def _read_subjects(directory: Path, changes: Sequence[DeviceChange]) -> dict[str, str]:
-    """Return the subject line of each commit that caused one of `changes` and that the checkout has, by commit ID."""
-    commits = {change.entry.origin.commit for change in changes}
+def _read_subjects(directory: Path, commits: Iterable[str]) -> dict[str, str]:
+    """Return the subject line of each of the commits that the checkout has, by commit ID."""
     subjects = {}
     with suppress(GitopsError), open_checkout(directory) as checkout:  # without a checkout, the rows have only the ids
         for commit in commits:
@@ -216,7 +255,25 @@ def _group(changes: Sequence[DeviceChange]) -> list[list[DeviceChange]]:
     return list(groups.values())
 
 
-def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> Iterator[tuple[str, ...]]:
+def _build_table(rows: Sequence[tuple[str, ...]]) -> Table:
+    """Return the table of entries. A team that has no approvals does not get their columns."""
+    if any(row[4] or row[5] for row in rows):
+        return Table(_COLUMNS, tuple(rows))
+    return Table((*_COLUMNS[:4], _COLUMNS[6]), tuple((*row[:4], row[6]) for row in rows))
+
+
+def _format_people(approval: CommitApproval, *, signer: str = "") -> tuple[str, str, str]:
+    """Return the columns WHO, APPROVED BY and PULL REQUEST of a commit."""
+    return ", ".join(approval.authors) or signer, approval.describe_approvers(), str(approval.pull_request or "")
+
+
+def _format_commit(commit: str, subjects: Mapping[str, str]) -> str:
+    return f"{commit[:12]} {subjects.get(commit, '(not in this checkout)')}" if commit else ""
+
+
+def _format_rows(
+    group: Sequence[DeviceChange], subjects: Mapping[str, str], approvals: HistoryApprovals
+) -> Iterator[tuple[str, ...]]:
     change = group[0]
     entry = group[0].entry
     origin = group[0].entry.origin
@@ -226,25 +283,30 @@ def _format_rows(group: Sequence[DeviceChange], subjects: Mapping[str, str]) -> 
         who = who or "unknown"
         what = "by hand"
     elif origin.trigger:
-        commit = (
-            f"{origin.commit[:12]} {subjects.get(origin.commit, '(not in this checkout)')}" if origin.commit else ""
-        )
+        commit = _format_commit(origin.commit, subjects)
         what = _OWN_WRITES.get(origin.trigger) or ("undone: " * (origin.trigger == "Undo") + commit) or "applied"
         what += f"; also by hand: {who}" if who else ""
         who = origin.signer if origin.trigger == "Change" else "gitops-ctl"
     what = what.removesuffix(LOSS_NOTE) + LOSS_NOTE * entry.follows_loss
+    people = (who, "", "")
+    if origin.trigger == "Change" and origin.commit:
+        people = _format_people(approvals.get(origin.commit), signer=who)
     devices = format_list(sort_names({item.device.name for item in group}), limit=3)
-    yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", who, what
+    yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", *people, what
+
+    for commit in approvals.carried.get(change, ()):
+        yield "", "", "", *_format_people(approvals.get(commit)), f"  with {_format_commit(commit, subjects)}"
 
     more = change.listing_count - len(change.listing)
     for line in change.listing:
-        yield "", "", "", "", f"  {line}"
+        yield "", "", "", "", "", "", f"  {line}"
     if more:
-        yield "", "", "", "", f"  and {more} more lines"
+        yield "", "", "", "", "", "", f"  and {more} more lines"
 
 
-def _format_change_json(change: DeviceChange, subjects: Mapping[str, str]) -> JsonObject:
+def _format_change_json(change: DeviceChange, subjects: Mapping[str, str], approvals: HistoryApprovals) -> JsonObject:
     entry = change.entry
+    carried = approvals.carried.get(change, ())
     return {
         "namespace": change.device.namespace,
         "device": change.device.name,
@@ -252,6 +314,11 @@ def _format_change_json(change: DeviceChange, subjects: Mapping[str, str]) -> Js
         "cause": entry.describe(),
         "byHand": entry.is_outside_change,
         "subject": subjects.get(entry.origin.commit),
+        "approval": approvals.get(entry.origin.commit).to_json() if entry.origin.commit else None,
+        "carried": [
+            {"commit": commit, "subject": subjects.get(commit), "approval": approvals.get(commit).to_json()}
+            for commit in carried
+        ],
         "lines": list(change.lines),
         "lineCount": change.line_count or None,
         "listing": list(change.listing),

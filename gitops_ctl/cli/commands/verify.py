@@ -5,7 +5,7 @@ it.
 """
 
 import sys
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -14,13 +14,15 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.api.gitops.git_source import ReviewEvidence
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.history import list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
@@ -31,6 +33,9 @@ from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked
 from gitops_ctl.trust.policy.new_root import PINNED_ROOT_HINT, format_restart_steps
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row
+from gitops_ctl.trust.review_branches import find_remote, get_branch
+from gitops_ctl.workflows.approvals.notes import format_fetch_command
+from gitops_ctl.workflows.approvals.recorded import RecordedApprovals, verify_with_notes
 from gitops_ctl.workflows.projects.stale import StaleDirectory, find_stale_in_commit
 
 EXIT_REFUSED = 1
@@ -65,10 +70,22 @@ verify.add_command(graph)
     is_flag=True,
     help="Check key validity at each commit's own date, as git does. Useful for old history.",
 )
+@click.option(
+    "--accept-notes",
+    is_flag=True,
+    help="Accept the controller's signed Git note of a merge in place of the reviews at the forge.",
+)
 @directory_option
 @output_option
-def commits(
-    range_text: str | None, root: str | None, policy_path: str, commit_time: bool, directory: Path, output: OutputFormat
+def commits(  # noqa: PLR0913 - one parameter per option
+    *,
+    range_text: str | None,
+    root: str | None,
+    policy_path: str,
+    commit_time: bool,
+    accept_notes: bool,
+    directory: Path,
+    output: OutputFormat,
 ) -> int:
     """Verify the commits in RANGE against the trust policy.
 
@@ -76,6 +93,9 @@ def commits(
 
     The resolved files of the last commit are also compared with its Network as Code data, and the documents are
     named that a Sync will hold because their author lacks the authority of a device write.
+
+    The reviews of a pull request are at the forge. The controller's Git note of them is shown, but counts only with
+    --accept-notes.
 
     Exit code: 0 if every commit is accepted, 1 if one is rejected or cannot be verified, if resolved files are stale, or
     if a document is held for a commit above the start of the range.
@@ -88,6 +108,17 @@ def commits(
         reports, is_halted = _verify_range(checkout.store, request=request, first_seen=times)
         advice = _advise_on_rejection(checkout, request, is_halted=is_halted)
         pushed = _find_rejected_upstream(checkout, request) if range_text is None else None
+
+        recorded = verify_with_notes(
+            checkout.store,
+            request,
+            reports,
+            verify=lambda noted: _verify_range(checkout.store, request=noted, first_seen=times)[0],
+        )
+        notes_advice = list(_advise_on_notes(checkout, recorded, is_accepted=accept_notes))
+        if accept_notes:
+            request = recorded.request
+            reports = list(recorded.reports)
         held = () if any(report.refused for report in reports) else list_held_documents(checkout.store, request)
     stale = find_stale_in_commit(directory, request.tip)
     if pushed is not None:
@@ -96,8 +127,9 @@ def commits(
         echo(_explain_empty_range(request), err=True)
     elif request.accepted is None and root is None and output.is_table:
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
-    result = _build_result(reports, stale, held, base=request.accepted or request.root.commit, tip=request.tip)
-    write_result(result, form=output)
+    base = request.accepted or request.root.commit
+    write_result(_build_result(reports, recorded.records, stale, held, base=base, tip=request.tip), form=output)
+    echo(*notes_advice, err=True)
     is_rejected = any(map(_is_rejected, reports))
     if not is_rejected:  # resolving would adopt the data of a rejected commit
         echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
@@ -118,6 +150,22 @@ def _advise_on_rejection(checkout: Checkout, request: RangeRequest, *, is_halted
         return "if the rejected commits are pushed, run `gitops-ctl recover revert` or `gitops-ctl recover ratify`"
     steps = format_restart_steps(checkout.load_policy(request.tip, request.policy_path), now=request.now)
     return f"if the revocation is pushed, all writes have stopped, and no recovery helps: {steps}"
+
+
+def _advise_on_notes(checkout: Checkout, recorded: RecordedApprovals, *, is_accepted: bool) -> Iterator[str]:
+    """Yield what the user must know about the merges whose reviews are at the forge."""
+    if recorded.invalid:
+        yield (
+            f"warning: the note of {format_list(sorted(merge[:12] for merge in recorded.invalid))} does not count: it "
+            "lacks the approvals, or the signature of a proposer's key that is trusted; see the reviews at the forge"
+        )
+    if recorded.missing or recorded.invalid:
+        count = pluralize(len(recorded.missing | recorded.invalid), "merge")
+        yield f"this clone lacks the controller's record of the approvals of {count}; fetch its notes, and verify again:"
+        yield f"  {format_fetch_command(find_remote(checkout, get_branch(checkout)))}"
+        yield "it writes a note once it has accepted a merge, if its GitSource has spec.proposer"
+    if recorded.records and not is_accepted:
+        yield "only the controller's key vouches for the recorded approvals; to accept them, add --accept-notes"
 
 
 def _warn_of_rejection(pushed: CommitReport) -> None:
@@ -198,17 +246,38 @@ def _explain_empty_range(request: RangeRequest) -> str:
 
 
 def _build_result(
-    reports: list[CommitReport], stale: list[StaleDirectory], held: Sequence[Diagnostic], *, base: str, tip: str
+    reports: list[CommitReport],
+    records: Mapping[str, ReviewEvidence],
+    stale: list[StaleDirectory],
+    held: Sequence[Diagnostic],
+    *,
+    base: str,
+    tip: str,
 ) -> CommandResult:
     data: dict[str, JsonValue] = {
         "base": base,
         "tip": tip,
         "verdict": next((report.verdict for report in reports if report.refused), "Accepted"),
-        "commits": [to_json(report) for report in reports],
+        "commits": [_format_json(report, records.get(report.commit)) for report in reports],
     }
     if stale:
         data["stale"] = [item.to_json() for item in stale]
     if held:
         data["held"] = [{"file": item.file, "object": str(item.object), "message": item.message} for item in held]
     refused = tuple(report.commit for report in reports if report.refused)
-    return CommandResult("Verification", data, Table(COLUMNS, tuple(map(to_row, reports))), refused)
+    rows = tuple(_format_row(report, records.get(report.commit)) for report in reports)
+    return CommandResult("Verification", data, Table(COLUMNS, rows), refused)
+
+
+def _format_json(report: CommitReport, record: ReviewEvidence | None) -> JsonObject:
+    return to_json(report) if record is None else {**to_json(report), "record": record.to_dict()}
+
+
+def _format_row(report: CommitReport, record: ReviewEvidence | None) -> tuple[str, ...]:
+    row = to_row(report)
+    if record is None:
+        return row
+    authors = record.inspection.authors if record.inspection else ()
+    by = f" by {', '.join(authors)}" if authors else ""
+    approvers = ", ".join(reviewer.person for reviewer in record.reviewers) or "nobody"
+    return (*row[:-1], f"the controller's record: pull request {record.number}{by}, approved by {approvers}")

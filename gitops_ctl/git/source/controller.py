@@ -114,6 +114,7 @@ class GitSourceController(ManagedController):
         )
         builder.reconciles(self._informer, self._on_change)
         builder.runs(self._prune_clones)
+        builder.runs(self.reconciler.notes.run)
         super().__init__(builder.build(self.reconciler.reconcile))
         revisions.set_exists_check(self._may_exist)
 

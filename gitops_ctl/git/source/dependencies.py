@@ -9,6 +9,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.repository.clones.cache import CloneCache, GarbageCollector
+from gitops_ctl.core.repository.remote.push import GitPusher
 from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, GitTransport
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.forge.github_app import GithubAppTokens
@@ -22,8 +23,8 @@ from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
 
-class SourceGit(GitTransport, GarbageCollector, Protocol):
-    """The Git operations that a GitSource needs: resolve, fetch and garbage collection."""
+class SourceGit(GitTransport, GitPusher, GarbageCollector, Protocol):
+    """The Git operations that a GitSource needs: resolve, fetch, push its notes, and garbage collection."""
 
 
 @dataclass(frozen=True, slots=True)

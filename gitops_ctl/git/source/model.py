@@ -27,6 +27,7 @@ class GitSourceReason(StrEnum):
     NO_FETCH = "NoFetch"
     TIP_TOO_OLD = "TipTooOld"
     UP_TO_DATE = "UpToDate"
+    NOTES_NOT_PUSHED = "NotesNotPushed"
 
 
 @dataclass(frozen=True, slots=True)

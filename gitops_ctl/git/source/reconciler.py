@@ -47,6 +47,7 @@ from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
 from gitops_ctl.git.source.expiring_keys import build_keys_condition
 from gitops_ctl.git.source.model import GitSourceReason, GitSourceSnapshot
+from gitops_ctl.git.source.note_writer import NoteWriter
 from gitops_ctl.git.source.plan import (
     PENDING_RETRY_S,
     compute_poll_delay_s,
@@ -98,6 +99,7 @@ class GitSourceReconciler:
         allow_file: bool = False,
     ) -> None:
         """Create the reconciler. `lookup` and `sources` read the informer cache; the Syncs share `documents`."""
+        self.notes = NoteWriter(deps, allow_file=allow_file)
         self._deps = deps
         self._lookup = lookup
         self._sources = sources
@@ -262,6 +264,8 @@ class GitSourceReconciler:
         state.snapshot = result.snapshot
         state.has_unstored_reviews = False
         self._publish_or_withdraw_revision(context, result)
+        if result.snapshot.accepted is not None and result.snapshot.effects_allowed:
+            self.notes.request(context.obj, source, state.notes, result.snapshot.accepted.reviews)
 
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s

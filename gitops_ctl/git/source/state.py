@@ -18,6 +18,7 @@ from gitops_ctl.git.source.acceptance import (
 )
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import GitSourceSnapshot
+from gitops_ctl.git.source.note_writer import NotesState
 from gitops_ctl.git.source.resolved_files import ResolvedFilesState
 from gitops_ctl.git.source.verify import SourceCaches, VerificationResult
 from gitops_ctl.git.source.verify_with_reviews import ReviewedResult, select_retained
@@ -79,6 +80,7 @@ class GitSourceState:
     lease: CloneLease | None = None
     stored: JsonObject = field(default_factory=dict)
     resolved_files: ResolvedFilesState = field(default_factory=ResolvedFilesState)
+    notes: NotesState = field(default_factory=NotesState)
     is_outdated: bool = False
     _timeout: asyncio.Timeout | None = None
 

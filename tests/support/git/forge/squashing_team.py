@@ -132,6 +132,7 @@ class SquashingTeam:
         self._reconciler = GitSourceReconciler(
             deps, lookup=lambda _key: self._obj, sources=lambda: (), documents=DocumentCache(), allow_file=True
         )
+        self.notes = self._reconciler.notes
 
     async def start_new_cluster(self, **spec: object) -> None:
         """Create the GitSource without a status, pinned to the first commit."""

@@ -1,0 +1,171 @@
+"""Pushes the approvals of accepted merges to the repository as Git notes, in the background (ADR 149).
+
+No reconcile waits for it. The server's notes are fetched into a temporary repository, and read only to see which
+records are missing. So a note never reaches a clone that is verified.
+"""
+
+import asyncio
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from pathlib import Path
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.core.backoff import compute_backoff_s
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import pluralize
+from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.repository.commit_builder import GitIdentity, PayloadSigner, commit_files
+from gitops_ctl.core.repository.remote.fetch import NOTES_REF, FetchRequest
+from gitops_ctl.core.repository.remote.push import PushRequest
+from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.source.clones import get_ref
+from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
+from gitops_ctl.git.source.model import GitSourceReason
+from gitops_ctl.git.source.note_format import MAX_NOTE_BYTES, list_records, read_note, sign_record
+from gitops_ctl.git.source.status import format_error
+from gitops_ctl.trust.signatures.signing import load_signer
+
+_FIRST_RETRY_S: Final = 5.0
+_LAST_RETRY_S: Final = 900.0
+
+log = structlog.get_logger(__name__)
+
+
+@dataclass(slots=True)
+class NotesState:
+    """Which notes of one GitSource may be missing on its server. After a restart, those of its status are checked.
+
+    Attributes:
+        seen: the generation and the merges of the last request.
+        waiting: the review evidence by merge. It stays here even if the status drops it meanwhile.
+        retry_s: the boot time before which a failed push is not tried again.
+    """
+
+    seen: tuple[int, frozenset[str]] = (0, frozenset())
+    waiting: dict[str, JsonObject] = field(default_factory=dict)
+    failures: int = 0
+    retry_s: float = 0.0
+
+
+class NoteWriter:
+    """Pushes the notes of one GitSource at a time."""
+
+    def __init__(self, deps: GitSourceDependencies, *, allow_file: bool) -> None:
+        self._deps = deps
+        self._allow_file = allow_file
+        self._queued: dict[NamespacedName, tuple[JsonObject, GitSource, NotesState]] = {}
+        self._has_work = asyncio.Event()
+
+    def request(self, obj: JsonObject, source: GitSource, state: NotesState, reviews: Sequence[JsonObject]) -> None:
+        """Queue a push if the stored `reviews` or the spec have changed, or if a retry is due. Each poll calls this."""
+        if source.spec.proposer is None or source.spec.suspend:
+            return
+
+        entries = {get_str(entry, "merge"): entry for entry in reviews}
+        seen = (source.metadata.generation, frozenset(entries))
+        if seen != state.seen:
+            state.seen = seen
+            state.waiting |= entries
+            state.retry_s = 0.0
+
+        if state.waiting and self._deps.clock.boot_s() >= state.retry_s:
+            self._queued[NamespacedName.from_object(obj)] = (obj, source, state)
+            self._has_work.set()
+
+    async def run(self) -> None:
+        """Push the queued notes until cancelled."""
+        while await self._has_work.wait():
+            self._has_work.clear()
+            await self.push_queued()
+
+    async def push_queued(self) -> None:
+        """Push the notes of each queued source. After a failure they stay in its state, and an Event says why."""
+        while self._queued:
+            key = next(iter(self._queued))
+            obj, source, state = self._queued.pop(key)
+            entries = dict(state.waiting)
+            try:
+                await self._push(source, entries)
+            except Exception as error:  # noqa: BLE001 - the notes of the other sources must go on
+                self._report_failure(obj, state, error)
+            else:
+                state.waiting = {merge: entry for merge, entry in state.waiting.items() if merge not in entries}
+                state.failures = 0
+
+    def _report_failure(self, obj: JsonObject, state: NotesState, error: Exception) -> None:
+        state.failures += 1
+        delay_s = compute_backoff_s(state.failures, first_s=_FIRST_RETRY_S, cap_s=_LAST_RETRY_S)
+        state.retry_s = self._deps.clock.boot_s() + delay_s
+
+        cause = format_error(error) if isinstance(error, GitopsError) else type(error).__name__
+        log.warning("notes not pushed", source=str(NamespacedName.from_object(obj)), error=cause)
+        note = f"the approvals are not stored in {NOTES_REF.full} yet, which is tried again: {cause}"
+        self._deps.events.emit(obj, type="Warning", reason=GitSourceReason.NOTES_NOT_PUSHED, action="Push", note=note)
+
+    async def _push(self, source: GitSource, entries: Mapping[str, JsonObject]) -> None:
+        deps = self._deps
+        secret = await credentials.read_signing_key(deps.client, source=source)
+        signer = load_signer(secret.data, subject=secret.subject, clock=deps.clock)
+        assert source.spec.proposer is not None
+        author = GitIdentity(source.spec.proposer.name, source.spec.proposer.email)
+
+        with tempfile.TemporaryDirectory(prefix="gitops-ctl-notes-") as directory:
+            url = parse_url(source.spec.url, allow_file=self._allow_file)
+            remote = await add_remote_settings(deps, source, FetchRequest(url, Path(directory), get_ref(source)))
+            base = await self._fetch_notes(remote)
+            commit, files = await asyncio.to_thread(
+                _commit_records, remote.repository, base, entries, author=author, signer=signer, at=deps.clock.wall()
+            )
+            if not files:
+                return
+
+            login = await credentials.read_push_credentials(deps.client, source=source, apps=deps.apps)
+            deps.require_leader()
+            remote = replace(remote, credentials=login)
+            await deps.git.push(PushRequest(remote, f"{commit}:{NOTES_REF.full}", base, base, files))
+
+    async def _fetch_notes(self, remote: FetchRequest) -> str | None:
+        """Fetch the newest commit of the notes, and return it; None if the server has no notes."""
+        try:
+            return (await self._deps.git.fetch(replace(remote, ref=NOTES_REF, known=None))).tip
+        except NotFound as error:
+            if error.code is not ErrorCode.REF_NOT_FOUND:
+                raise
+        return None
+
+
+def _commit_records(
+    repository: Path,
+    base: str | None,
+    entries: Mapping[str, JsonObject],
+    *,
+    author: GitIdentity,
+    signer: PayloadSigner,
+    at: datetime,
+) -> tuple[str, tuple[str, ...]]:
+    """Commit a record for each merge that has none by `signer`. Return the commit and its files, which may be none."""
+    with ObjectStore.open(repository) as store:
+        tree = store.links(base).tree if base else EMPTY_TREE
+        changes = {}
+        for merge, entry in entries.items():
+            path, note = read_note(store, tree, merge)
+            own = (item for item in list_records(note) if signer.has_signed(item.payload, item.signature))
+            if any(record.parse(merge=merge) for record in own):
+                continue
+            # The other text may be the record of an earlier key, so it stays if there is room.
+            changes[path] = (sign_record(entry, signer) + note)[:MAX_NOTE_BYTES]
+
+        if not changes:
+            return "", ()
+        message = f"Record the approvals of {pluralize(len(changes), 'merge')}\n"
+        commit = commit_files(store, base=base, changes=changes, message=message, author=author, at=at, signer=signer)
+        return commit, tuple(changes)
