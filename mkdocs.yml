@@ -60,6 +60,7 @@ nav:
       - howto/ownership.md
       - howto/outages.md
       - howto/pause.md
+      - howto/stages.md
       - howto/network-checks.md
       - howto/diagnose.md
       - howto/show-commands.md

@@ -150,6 +150,7 @@ PollInterval = Annotated[str, _DURATION, duration_within("5s", "24h")]
 SyncInterval = Annotated[str, _DURATION, duration_within("30s", "24h")]
 Timeout = Annotated[str, _DURATION, duration_within("1s", "1h")]
 Delay = Annotated[str, _DURATION, duration_within("0s", "24h")]
+Soak = Annotated[str, _DURATION, duration_within("0s", "720h")]
 WindowDuration = Annotated[str, _DURATION, duration_within("1m", "8784h")]
 MaxAge = Annotated[str, _DURATION, duration_within("1h", "8784h")]
 

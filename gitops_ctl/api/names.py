@@ -227,6 +227,9 @@ FIELD_MANAGER_CNI: Final = "gitops-ctl-cni"
 FIELD_MANAGER_CNI_WORKER: Final = "gitops-ctl-cni-worker"
 """Field manager of the cluster worker."""
 
+LAST_STAGE: Final = "others"
+"""The stage of the devices that none of a Sync's `stages` selects."""
+
 SYSTEM_NAMESPACE: Final = "gitops-ctl-system"
 RESTORE_HOLDER: Final = "gitops-ctl-restore/"
 """Starts the holder of the manager's Lease during a restore. The digest of the file follows."""

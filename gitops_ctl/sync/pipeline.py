@@ -6,7 +6,7 @@
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP, DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -316,17 +316,20 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan, takeo
 
     The Sync's own document is exempt, so that a commit can open the window. So is a device's configuration with a
     consent to write outside the window. Whether that consent is for this spec is checked when the write is granted.
-    So are `takeovers`, which change nothing but the owner.
+    So are `takeovers`, which change nothing but the owner. With `stages`, each device has windows of its own, which its
+    grant obeys. All their configurations are exempt then.
     """
     if not context.window.closed:
         return planned
 
+    has_stages = bool(context.request.sync.spec.stages)
     own = tuple(
         action
         for action in planned.applies
         if action.id == get_sync_id(context.request.sync)
         or action.id in takeovers
         or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
+        or (action.id.group == CONFIG_GROUP and action.id.kind in DRIVER_BY_CONFIG_KIND and has_stages)
     )
 
     # An existing object with the mode IfNotPresent is in no Inventory, so it is planned again and again.

@@ -1457,6 +1457,79 @@ spec:
                     type: string
                     description: The Sync's window closes then. The worker starts no write whose rollback timer would end
                       later.
+                  stage:
+                    description: Set if the Sync has `stages`.
+                    properties:
+                      name:
+                        description: Name of the stage, or `others` if no stage selects the device.
+                        maxLength: 63
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      waitsFor:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                        description: The device of an earlier stage that the write waits for.
+                      commit:
+                        maxLength: 40
+                        minLength: 40
+                        pattern: ^[0-9a-f]{40}$
+                        type: string
+                        description: The commit that waits for that device. Absent if a new secret does.
+                      notBefore:
+                        format: date-time
+                        maxLength: 35
+                        pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                        description: When the soak of that device ends, or else when the closed window opens.
+                      soak:
+                        description: Set if later stages wait for a soak of this device.
+                        properties:
+                          generation:
+                            description: Generation with which the device was last seen in sync.
+                            maximum: 9007199254740992
+                            minimum: 0
+                            type: integer
+                          inSyncSince:
+                            format: date-time
+                            maxLength: 35
+                            pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                            type: string
+                            description: Since when it was in sync then.
+                          running:
+                            description: The soaks that are under way.
+                            items:
+                              description: A change that the device has, and whose soak is not over.
+                              properties:
+                                change:
+                                  description: A commit, or the value of a secret as in `plan.newSecrets`.
+                                  maxLength: 1024
+                                  type: string
+                                since:
+                                  description: Since when the device has been in sync with it.
+                                  format: date-time
+                                  maxLength: 35
+                                  pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                                  type: string
+                              required:
+                              - change
+                              - since
+                              type: object
+                            maxItems: 300
+                            type: array
+                          finished:
+                            description: The changes whose soak is over.
+                            items:
+                              maxLength: 1024
+                              type: string
+                            maxItems: 300
+                            type: array
+                        type: object
+                    required:
+                    - name
+                    type: object
                   halt:
                     description: The failure that halts this object, or that halted it before its last change.
                     properties:

@@ -13,6 +13,7 @@ from pydantic import Field
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.cisco.device_status import MAX_NEEDS
 from gitops_ctl.api.cisco.network_checks import CheckGaps, ExpectedRoute, NetworkCheckResult, UndoStatus
+from gitops_ctl.api.cisco.stage_status import StageStatus
 from gitops_ctl.api.fields import (
     ATOMIC,
     UNIQUE,
@@ -298,6 +299,8 @@ class Grant(Model):
     """The slot ends once the device has this generation, so the worker asks for another before it repairs."""
     not_after: Timestamp | None = None
     """The Sync's window closes then. The worker starts no write whose rollback timer would end later."""
+    stage: StageStatus | None = None
+    """Set if the Sync has `stages`."""
     halt: Halt | None = None
     """The failure that halts this object, or that halted it before its last change."""
     restore: RestoreState | None = None

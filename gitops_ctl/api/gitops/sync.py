@@ -35,7 +35,14 @@ from gitops_ctl.api.fields import (
 )
 from gitops_ctl.api.gitops.hook_run import HookRun
 from gitops_ctl.api.gitops.render import Render
-from gitops_ctl.api.gitops.sync_controls import KIND_CASE_MESSAGE, KIND_CASE_RULE, IgnoreRule, ManagerNames, SyncWindow
+from gitops_ctl.api.gitops.sync_controls import (
+    KIND_CASE_MESSAGE,
+    KIND_CASE_RULE,
+    IgnoreRule,
+    ManagerNames,
+    SyncStage,
+    SyncWindow,
+)
 
 _MAX_AT_ONCE = 10_000
 MAX_LISTED_OBJECTS = 50
@@ -165,6 +172,8 @@ class SyncSpec(Model):
     """Order objects by `argocd.argoproj.io/sync-wave`. A wave waits until the earlier ones are healthy."""
     windows: Annotated[tuple[SyncWindow, ...], Field(max_length=32)] = ()
     """Periods that allow or deny changes. While closed, the Sync does not apply, prune or repair drift."""
+    stages: Annotated[tuple[SyncStage, ...], Field(max_length=16)] = ()
+    """The order in which its devices get a change, and the windows of each. Devices that none selects come last."""
     devices_at_once: DeviceShare | None = None
     """How many of its devices are configured at the same time: a number, or a share such as `25%`.
 
@@ -184,6 +193,13 @@ class SyncSpec(Model):
     """Objects to wait for, and custom health rules."""
     suspend: bool = False
     """Stop applying, pruning and repairing drift, and hold every write to its devices, controllers and machines."""
+
+    @rule(
+        "!has(self.stages) || self.stages.all(a, self.stages.exists_one(b, b.name == a.name))",
+        message="each stage needs a name of its own",
+    )
+    def _names_each_stage_once(self) -> bool:
+        return len({stage.name for stage in self.stages}) == len(self.stages)
 
 
 class SyncCounts(Model):
@@ -331,7 +347,7 @@ class Sync(Model):
         kind="Sync",
         plural="syncs",
         short_names=("gsync",),
-        guarding_fields=("windows",),
+        guarding_fields=("windows", "stages"),
         columns=(
             Column("Revision", ".status.lastAppliedRevision", description="Last commit that was fully applied"),
             condition_column("Since", "Ready", "lastTransitionTime"),

@@ -1,4 +1,4 @@
-"""The parts of a Sync that limit what it writes and when: ignore rules and windows."""
+"""The parts of a Sync that limit what it writes and when: ignore rules, windows and stages."""
 
 from typing import Annotated, Final, Literal
 
@@ -6,7 +6,9 @@ from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model, rule
-from gitops_ctl.api.fields import UNIQUE, CustomKindName, DnsLabel, GroupName, ValueRule, WindowDuration
+from gitops_ctl.api.cisco.fields import DeviceSelector
+from gitops_ctl.api.fields import UNIQUE, CustomKindName, DnsLabel, GroupName, Soak, ValueRule, WindowDuration
+from gitops_ctl.api.names import LAST_STAGE
 
 _FOREIGN = ValueRule(
     "!self.startsWith('gitops-ctl')",
@@ -63,3 +65,20 @@ class SyncWindow(Model):
     """Length of the window."""
     time_zone: Annotated[str, Field(min_length=1, max_length=64)] = "UTC"
     """IANA time zone of the schedule, such as `Europe/Berlin`."""
+
+
+class SyncStage(Model):
+    """Devices that get a change together, after those of the earlier stages."""
+
+    name: DnsLabel
+    """Name of the stage, for status and previews."""
+    selector: DeviceSelector
+    """Selects CiscoDevices by their labels in Git. A device is in the first stage that selects it."""
+    soak: Soak | None = None
+    """How long its devices must stay in sync with a change before later stages get it. Defaults to no wait."""
+    windows: Annotated[tuple[SyncWindow, ...], Field(max_length=16)] = ()
+    """Its `Allow` windows replace those of the Sync. A `Deny` window of either counts."""
+
+    @rule(f"self.name != '{LAST_STAGE}'", message=f"{LAST_STAGE} is the stage of the devices that no stage selects")
+    def _has_a_name_of_its_own(self) -> bool:
+        return self.name != LAST_STAGE

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforceme
 from gitops_ctl.devices.config.earlier_objects import EarlierObjects
 from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.devices.config.outages.guard import OutageGuard
+from gitops_ctl.devices.config.stage_history import StageHistory
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.controller import ManagedTopologyController
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
@@ -154,6 +155,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         find_network_edit=shared.reader.find_network_edit,
         list_deleted_values=partial(_list_deleted_keys, shared),
         read_outage_holds=guard.read_holds,
+        read_stage_history=StageHistory(shared.revisions, shared.reader.open_store, shared.reader.documents).complete,
         get_expected_routes=guard.get_expected_routes,
         earlier_objects=EarlierObjects(shared.reader.open_store, shared.reader.documents),
         inventory=TopologyInventory(topology.caches, topology.options),

@@ -26,7 +26,8 @@ from gitops_ctl.api.names import (
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.json_fields import get_str_map
+from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import Enforcement, ListDeletedValues, ListEarlierCommits
@@ -211,6 +212,12 @@ class ConfigAuthorizer:
         declaration = DeclaredConfig(file=document.file)  # an invalid spec names no device and no Secret
         if declared_digest:
             declaration = _describe_document(document, revision, declared_digest)
+        if get_objects(declared.sync, "spec", "stages"):
+            declaration = replace(
+                declaration,
+                staged_generation=get_int(declared.sync, "metadata", "generation"),
+                device_labels=_find_device_labels(document, revision.provenance),
+            )
 
         if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
             secrets = declaration.secrets if refusal.is_outdated else ()
@@ -260,16 +267,27 @@ def cover_first_write(declaration: DeclaredConfig, config: CachedConfig) -> Decl
 
 
 def _list_device_access(config: Document, provenance: Provenance) -> frozenset[str]:
-    """Return the digests of the identity, address and credential references that Git declares for a config's device.
+    """Return the digests of the identity, address and credential references that Git declares for a config's device."""
+    return frozenset(digest_device_access(device.tree) for device in _list_devices(config, provenance))
 
-    The set is empty if a document of that device is held back for lack of authorization, or is annotated `Ignore` or
+
+def _find_device_labels(config: Document, provenance: Provenance) -> Mapping[str, str] | None:
+    """Return the labels of a config's CiscoDevice in Git, or None unless Git decides them."""
+    labels = [get_str_map(device.tree, "metadata", "labels") for device in _list_devices(config, provenance)]
+    return labels[0] if labels and all(other == labels[0] for other in labels) else None
+
+
+def _list_devices(config: Document, provenance: Provenance) -> list[Document]:
+    """Return the CiscoDevices in Git that may be a config's device.
+
+    The list is empty if a document of that device is held back for lack of authorization, or is annotated `Ignore` or
     `IfNotPresent`. Such a document does not say what the cluster must have.
     """
     devices = provenance.authority.writes.list_devices(config)
     modes = {get_str(device.tree, "metadata", "annotations", ANNOTATION_APPLY) for device in devices}
     if modes & {"Ignore", "IfNotPresent"} or any(device.place in provenance.authority.held for device in devices):
-        return frozenset()
-    return frozenset(digest_device_access(device.tree) for device in devices)
+        return []
+    return devices
 
 
 def _describe_document(document: Document, revision: AcceptedRevision, spec_digest: str) -> DeclaredConfig:
@@ -290,7 +308,7 @@ def _describe_document(document: Document, revision: AcceptedRevision, spec_dige
         void[ANNOTATION_ALLOW_OUTSIDE_WINDOW] = detail
 
     annotations = get_object(document.tree, "metadata", "annotations")
-    is_window_signed = provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
+    window_consent = provenance.get(document.place, format_pointer(_WINDOW_CONSENT))
     origins = provenance.list_fields(document.place).values()
     last = max(origins, key=lambda origin: (origin.first_seen, origin.at), default=None)
     return DeclaredConfig(
@@ -311,7 +329,8 @@ def _describe_document(document: Document, revision: AcceptedRevision, spec_dige
         has_default_check_mode=config.spec.checks is not None and config.spec.checks.mode is None,
         holds_outages=is_guarded(document.tree),
         spec_digest=spec_digest,
-        has_window_consent=is_window_signed and get_str(document.tree, *_WINDOW_CONSENT) == spec_digest,
+        has_window_consent=window_consent is not None and get_str(document.tree, *_WINDOW_CONSENT) == spec_digest,
+        window_consent_at=to_rfc3339(window_consent.first_seen) if window_consent else "",
         given_consents={name: get_str(annotations, name) for name in CONSENT_ANNOTATIONS.intersection(annotations)},
         has_outage_consent=provenance.get(document.place, _OUTAGE_CONSENT) is not None,
         void_consents=void,

@@ -24,6 +24,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, NetworkChecks, UndoStatus, is_undoing
+from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
@@ -67,12 +68,14 @@ class CachedConfig:
     Attributes:
         marked: the object's UID, and the Sync that its metadata names as its owner.
         spec_digest: of the live spec, to compare it with the one in Git.
+        soak_inputs: the fields of `state` that count only for a device in a stage.
         phase, summary: for metrics and notifications.
     """
 
     state: ConfigState
     marked: OwnedObject
     spec_digest: str
+    soak_inputs: tuple[str, ...] = ()
     phase: str = field(default="", compare=False)
     summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
@@ -90,8 +93,10 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         state = previous.state
         spec_digest = previous.spec_digest
 
+    state = add_status(state, config)
     return CachedConfig(
-        state=add_status(state, config),
+        state=state,
+        soak_inputs=(state.ready_reason, state.ready_since) if state.grant and state.grant.stage else (),
         marked=OwnedObject(uid, parse_owner(obj)),
         spec_digest=spec_digest,
         phase=config.status.phase or "Pending",
@@ -160,6 +165,9 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
     if resumes == "Owner" and not status.inherited:
         plan = None  # it lacks the removals of what the earlier object owned
 
+    ready = find_condition(status.conditions, "Ready")
+    ready_since = ready.last_transition_time if ready else ""
+
     # The status lags behind the spec. A plan or an undo of an earlier generation must not decide this one's grant.
     return replace(
         state,
@@ -178,7 +186,9 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         has_unverified=_has_unverified(status),
         missed_specs=_count_missed_specs(status, generation),
         secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
-        unready_since=_find_unready_time(status) if plan is not None and plan.new_secrets else "",
+        unready_since=ready_since if plan is not None and plan.new_secrets else "",
+        ready_reason=intern(ready.reason) if ready else "",
+        ready_since=ready_since,
         lacks_timer=status.transaction_mode in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(status.attempt),
         is_lost=_is_lost(status),
@@ -251,10 +261,6 @@ def _read_attempt(status: IOSXEConfigStatus) -> _AttemptSummary:
         return msgspec.json.decode(status.attempt, type=_AttemptSummary)
     except msgspec.DecodeError:
         return _AttemptSummary()  # the worker reports `AttemptUnreadable`
-
-
-def _find_unready_time(status: IOSXEConfigStatus) -> str:
-    return next((item.last_transition_time for item in status.conditions if item.type == "Ready"), "")
 
 
 def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:

@@ -82,6 +82,7 @@ class ConfigDependencies:
         list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
         list_earlier_commits, find_network_edit, list_deleted_values: are called in a thread too.
         get_expected_routes: `OutageGuard.get_expected_routes`.
+        read_stage_history: `StageHistory.complete`. It is called only if a Sync has stages.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
         system_namespace: the manager's own, which has the records of the devices.
@@ -95,6 +96,7 @@ class ConfigDependencies:
     find_network_edit: Callable[[AcceptedRevision, str, Collection[str]], str]
     list_deleted_values: ListDeletedValues
     read_outage_holds: ReadOutageHolds
+    read_stage_history: Callable[[FleetState], Awaitable[FleetState]]
     earlier_objects: EarlierObjectReader
     inventory: DeviceInventory
     emit: Emit

@@ -25,6 +25,8 @@ class GrantReason(enum.StrEnum):
     RESTORED = "Restored"
     DELETED_VALUES_UNANSWERED = "DeletedValuesUnanswered"
     WINDOW_CLOSED = "WindowClosed"
+    STAGE_PENDING = "StagePending"
+    STAGE_BLOCKED = "StageBlocked"
     WRITES_PAUSED = "WritesPaused"
     SUSPENDED = "Suspended"
     GROUP_PENDING = "GroupPending"
@@ -58,6 +60,9 @@ BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO, GrantReason.HELD_REPAIR}
 
 UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, GrantReason.UNDO_NOT_STARTED})
 """Reasons of a grant for a device that still has a harmful commit. Its earlier success does not end the halt."""
+
+STAGE_REASONS: Final = frozenset({GrantReason.STAGE_PENDING, GrantReason.STAGE_BLOCKED})
+"""Reasons of a grant that waits for a device of an earlier stage."""
 
 SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
 """Reasons of a grant for a generation that the device has had."""

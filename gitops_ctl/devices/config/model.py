@@ -84,6 +84,7 @@ class ConfigState:
         has_unverified: a value was written, and the device does not show it.
         missed_specs: how many specs in a row were replaced before they had an outcome.
         unready_since: while the plan has a new value of a secret: since when the device has not been ready.
+        ready_reason, ready_since: of the condition Ready. Only stages need them, so they cause no plan by themselves.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         is_lost: the device stopped answering in that attempt, and no request or timer of it can still change the device.
@@ -127,6 +128,8 @@ class ConfigState:
     missed_specs: int = 0
     secret_values: tuple[SecretValue, ...] = ()
     unready_since: str = ""
+    ready_reason: str = field(default="", compare=False)
+    ready_since: str = field(default="", compare=False)
     lacks_timer: bool = False
     is_writing: bool = False
     is_lost: bool = False
@@ -172,6 +175,12 @@ class ConfigState:
         # After a write, the plan lags behind.
         unsent = {item.identify(item.stored) for item in self.secret_values if item.stored}
         return tuple(value for value in self.plan.new_secrets if value in unsent)
+
+    @property
+    def untried_secrets(self) -> list[str]:
+        """The new values of secrets, without those that the device had before the present ones."""
+        previous = {item.identify(item.previous) for item in self.secret_values if item.previous}
+        return [value for value in self.new_secrets if value not in previous]
 
     @property
     def is_changing(self) -> bool:
@@ -307,6 +316,9 @@ class DeclaredConfig:
         holds_outages: its write waits for a consent if it would cause an outage.
         spec_digest: of the declared spec, as a consent to ignore the windows names it.
         has_window_consent: it has such a consent, signed. Unlike `ignores_window`, the spec need not be live yet.
+        window_consent_at: when the manager first saw that consent.
+        staged_generation: of its Sync, if that has stages.
+        device_labels: of its CiscoDevice in Git; None without stages, or if Git does not decide them.
         given_consents: the value of each consent annotation in Git, valid or not.
         has_outage_consent: it has a signed one. That may be for other outages.
         void_consents: consent type, HALTED_CHANGE or OUTAGE, to the reason why the one in Git does not count.
@@ -335,6 +347,9 @@ class DeclaredConfig:
     holds_outages: bool = False
     spec_digest: str = ""
     has_window_consent: bool = False
+    window_consent_at: str = ""
+    staged_generation: int = 0
+    device_labels: Mapping[str, str] | None = None
     given_consents: Mapping[str, str] = field(default_factory=dict)
     has_outage_consent: bool = False
     void_consents: Mapping[str, str] = field(default_factory=dict)
@@ -431,6 +446,7 @@ class OutageHold(NamedTuple):
         is_behind: its spec is from a later commit than those.
         data_commits: the ones to name and to revert. They differ if `commits` have only resolved the data of others.
         pending: this outage, and the earlier ones that are kept behind it, as the grant stores them.
+        first: the devices whose writes it relies on.
     """
 
     message: str
@@ -440,6 +456,7 @@ class OutageHold(NamedTuple):
     is_behind: bool = False
     data_commits: tuple[str, ...] = ()
     pending: tuple[PendingOutage, ...] = ()
+    first: tuple[str, ...] = ()
 
     @property
     def named_commits(self) -> tuple[str, ...]:
@@ -467,11 +484,13 @@ class WriteWindow(NamedTuple):
         closed: why it does not; empty if it does.
         closes_at: when its windows close, if that is soon.
         hold_reason: set if the cause is a pause or a suspended Sync, and not a window.
+        opens_at: when its closed windows open, if that is known.
     """
 
     closed: str = ""
     closes_at: datetime | None = None
     hold_reason: str = ""
+    opens_at: datetime | None = None
 
 
 def get_rollback_advice(driver: str) -> str:

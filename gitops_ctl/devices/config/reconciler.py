@@ -27,6 +27,7 @@ from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
 from gitops_ctl.devices.config.plan.records import list_ended_holds, list_last_changes
 from gitops_ctl.devices.config.plan.seen_plans import SeenPlans
+from gitops_ctl.devices.config.plan.soaks import compute_stage_delay_s
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
 from gitops_ctl.devices.config.record_keeper import RecordKeeper
 from gitops_ctl.devices.config.revert import RevertProposer
@@ -178,6 +179,9 @@ class GrantReconciler:
         if self._notices.until_s is not None:
             return max(self._notices.until_s - now_s, _RETRY_S)
 
+        if (delay_s := compute_stage_delay_s(fleet, at_most_s=_BUSY_RESYNC_S)) is not None:
+            return max(delay_s, _RETRY_S)
+
         has_closed_window = any(window.closed for window in fleet.windows.values())
         awaits_canary = GrantReason.CANARY_PENDING in (config.grant.reason for config in fleet.configs if config.grant)
         awaits_canary |= any(config.new_secrets and config.wants_slot for config in fleet.configs)
@@ -208,8 +212,7 @@ class GrantReconciler:
 
         declarations = await self.authorizer.read_declarations(configs)
         devices = await self._read_devices()
-        outdated = {key for key, declaration in declarations.items() if declaration.is_outdated}
-        windows, paces = await self._windows.read(configs.values(), self._deps.inventory, outdated)
+        windows, paces, stages = await self._windows.read(configs.values(), self._deps.inventory, declarations)
         states = [config.state for config in configs.values()]
         self._seen_plans.update(states)
 
@@ -220,12 +223,15 @@ class GrantReconciler:
             devices=devices,
             windows=windows,
             paces=paces,
+            stages=stages,
             policy=self._deps.inventory.get_policy(),
             has_default_policy=self._deps.inventory.has_default_policy(),
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
         )
         fleet = await self.records.complete(fleet)
+        if stages:
+            fleet = await self._deps.read_stage_history(fleet)
         outages = await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph())
         fleet = replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
         return replace(fleet, network_edits=await self._read_network_edits(fleet))

@@ -68,6 +68,9 @@ WAITS: Final[dict[str, WaitRow]] = {
     ConfigReason.SLOT_PENDING: WaitRow(_ALWAYS, Ender.QUEUE, _WRITE, "its turn"),
     GrantReason.GROUP_PENDING: WaitRow(_ALWAYS, Ender.OTHER_DEVICE, _WRITE, "another member of the group"),
     GrantReason.OTHER_WRITE_BLOCKED: WaitRow(_NEVER, Ender.OTHER_DEVICE, _WRITE, "a device that cannot be written"),
+    # Stages.
+    GrantReason.STAGE_PENDING: WaitRow(_ALWAYS, Ender.SCHEDULE, _WRITE, "an earlier stage and its soak"),
+    GrantReason.STAGE_BLOCKED: WaitRow(_SOMETIMES, Ender.OTHER_DEVICE, _WRITE, "a stuck device of an earlier stage"),
     # Windows, pauses and upgrades.
     GrantReason.WINDOW_CLOSED: WaitRow(_ALWAYS, Ender.SCHEDULE, _TIME, "a maintenance window"),
     ConfigReason.WINDOW_TOO_SHORT: WaitRow(_SOMETIMES, Ender.AUTHOR, _TIME, "a longer maintenance window"),

@@ -1,19 +1,20 @@
-"""Reads when a Sync lets devices be written, and how many at once: its windows, pauses and `devicesAtOnce`."""
+"""Reads when a Sync lets devices be written, and how many at once: its windows, stages, pauses and `devicesAtOnce`."""
 
-from collections.abc import Collection, Mapping
-from datetime import timedelta
+from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import DeviceInventory
-from gitops_ctl.devices.config.model import ConfigState, DeviceState, Pace, WriteWindow
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, Pace, WriteWindow
 from gitops_ctl.devices.config.plan.pace import compute_limit, read_devices_at_once
 from gitops_ctl.devices.config.plan.state import holds_slot
+from gitops_ctl.documents.rules.stages import Stage, read_stages, select_stage
 from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SYNC
@@ -30,6 +31,17 @@ class _SyncSettings(NamedTuple):
     holds: SyncHolds
     devices_at_once: int | str
     exists: bool
+    generation: int
+    stages: Sequence[Stage]
+    stage_windows: Sequence[WriteWindow]
+
+
+class WriteLimits(NamedTuple):
+    """The fields of `FleetState` that come from the Syncs."""
+
+    windows: dict[NamespacedName, WriteWindow]
+    paces: dict[NamespacedName, Pace]
+    stages: dict[NamespacedName, Stage]
 
 
 class WindowReader:
@@ -44,12 +56,14 @@ class WindowReader:
         self._known = {}
 
     async def read(
-        self, configs: Collection[CachedConfig], inventory: DeviceInventory, outdated: Collection[NamespacedName] = ()
-    ) -> tuple[dict[NamespacedName, WriteWindow], dict[NamespacedName, Pace]]:
-        """Return, by configuration, whether its Sync allows a write now, and the Sync's limit on concurrent writes.
+        self,
+        configs: Collection[CachedConfig],
+        inventory: DeviceInventory,
+        declarations: Mapping[NamespacedName, DeclaredConfig],
+    ) -> WriteLimits:
+        """Return, by configuration, whether its Sync allows a write now, its limit on concurrent writes, and the stage.
 
-        The first mapping has only the configurations that may need a write or an undo, and the `outdated` ones, for
-        which Git has a newer spec.
+        Only the configurations have a window that may need a write or an undo, or for which Git has a newer spec.
 
         An object's metadata names its Sync. That is not verified here, because an object with forged metadata gets no
         grant anyway. A pause or suspension of the CiscoDevice's Sync stops the writes too, but its windows do not
@@ -59,13 +73,16 @@ class WindowReader:
             TransientError, BlockedError: a Sync cannot be read.
         """
         # Find the Syncs of the configurations that may be written, and those of their devices.
+        outdated = {key for key, declaration in declarations.items() if declaration.is_outdated}
         syncs = _list_writable(configs, outdated)
         device_syncs = _find_device_syncs({config.device for config, _ in syncs}, inventory)
 
         # A repair or an undo that is under way needs no window any more, but upgrades still keep away from it.
         owners = (config.marked.owner for config in configs if holds_slot(config.state))
         busy = {NamespacedName(owner.namespace, owner.sync) for owner in owners if owner is not None}
-        known = await self._refresh_settings({sync for _, sync in syncs}.union(device_syncs.values(), busy))
+        staged = self._list_staged_syncs(configs, declarations)
+        known = await self._refresh_settings({sync for _, sync in syncs}.union(device_syncs.values(), busy, staged))
+        stages = _select_stages(configs, known, inventory, declarations)
 
         # A pause or a suspension comes before the window.
         now = self._client.clock.wall()
@@ -78,9 +95,31 @@ class WindowReader:
             former = _get_former_name(config.device, devices)
             if hold := holds.find(config.device, now, former) or device_holds.find(config.device, now, former):
                 windows[config.key] = WriteWindow(hold.message, hold_reason=hold.reason)
+            elif config.key in stages:
+                windows[config.key] = known[sync].stage_windows[stages[config.key].number]
             else:
                 windows[config.key] = known[sync].window
-        return windows, _list_paces(configs, known)
+        return WriteLimits(windows, _list_paces(configs, known), stages)
+
+    def _list_staged_syncs(
+        self, configs: Collection[CachedConfig], declarations: Mapping[NamespacedName, DeclaredConfig]
+    ) -> set[NamespacedName]:
+        """Return the Syncs with stages, whose soaks run while nothing is due. Forget those that are known to be old.
+
+        A commit can change the stages together with the data, and the Sync applies both within moments.
+        """
+        staged = set()
+        for config in configs:
+            owner = config.marked.owner
+            declaration = declarations.get(config.state.key)
+            generation = declaration.staged_generation if declaration else 0
+            if owner is None or not (generation or (config.state.grant and config.state.grant.stage)):
+                continue
+            sync = NamespacedName(owner.namespace, owner.sync)
+            staged.add(sync)
+            if sync in self._known and self._known[sync].generation < generation:
+                del self._known[sync]
+        return staged
 
     async def _refresh_settings(self, syncs: set[NamespacedName]) -> Mapping[NamespacedName, _SyncSettings]:
         """Read those of `syncs` that were not read recently, and return all recent settings."""
@@ -97,9 +136,51 @@ class WindowReader:
         obj = await self._client.find(SYNC.path(*sync)) or EMPTY
         now = self._client.clock.wall()
         windows = [get_json(window) for window in view_as(Sync, obj).spec.windows]
-        closed = evaluate_windows(windows, now=now).closed
-        window = WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON))
-        return _SyncSettings(now_s, window, SyncHolds.from_sync(obj), read_devices_at_once(obj), exists=bool(obj))
+        stages = read_stages(obj)
+        return _SyncSettings(
+            read_s=now_s,
+            window=_judge_windows(windows, now),
+            holds=SyncHolds.from_sync(obj),
+            devices_at_once=read_devices_at_once(obj),
+            exists=bool(obj),
+            generation=get_int(obj, "metadata", "generation"),
+            stages=stages,
+            stage_windows=[_judge_windows(stage.windows, now) for stage in stages],
+        )
+
+
+def _judge_windows(windows: Sequence[JsonObject], now: datetime) -> WriteWindow:
+    state = evaluate_windows(windows, now=now)
+    if state.closed:
+        return WriteWindow(state.closed, opens_at=state.opens_at)
+    return WriteWindow(closes_at=find_closing(windows, now, now + _HORIZON))
+
+
+def _select_stages(
+    configs: Collection[CachedConfig],
+    syncs: Mapping[NamespacedName, _SyncSettings],
+    inventory: DeviceInventory,
+    declarations: Mapping[NamespacedName, DeclaredConfig],
+) -> dict[NamespacedName, Stage]:
+    """Return the stage of each configuration whose Sync has stages.
+
+    The live labels count only where Git does not decide them, as while the CiscoDevice is held for lack of authority.
+    """
+    if not any(settings.stages for settings in syncs.values()):
+        return {}
+
+    devices = inventory.list_devices()
+    stages = {}
+    for config in configs:
+        owner = config.marked.owner
+        settings = syncs.get(NamespacedName(owner.namespace, owner.sync)) if owner else None
+        declaration = declarations.get(config.state.key)
+        labels = declaration.device_labels if declaration else None
+        if labels is None:
+            labels = devices[config.state.device].labels if config.state.device in devices else {}
+        if settings and (stage := select_stage(settings.stages, labels)):
+            stages[config.state.key] = stage
+    return stages
 
 
 def _list_writable(

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -144,7 +144,10 @@ def _list_problems(window: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def check_windows(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate the schedules and time zones of a Sync."""
-    for index, window in enumerate(get_objects(document.tree, "spec", "windows")):
-        for field, problem in _list_problems(window):
-            yield ObjectDiagnostic(ErrorCode.RULE, f"{field} {problem}", f"/spec/windows/{index}/{field}")
+    """Validate the schedules and time zones of a Sync and of its stages."""
+    spec = get_object(document.tree, "spec")
+    stages = {f"/spec/stages/{index}": stage for index, stage in enumerate(get_objects(spec, "stages"))}
+    for pointer, owner in {"/spec": spec, **stages}.items():
+        for index, window in enumerate(get_objects(owner, "windows")):
+            for field, problem in _list_problems(window):
+                yield ObjectDiagnostic(ErrorCode.RULE, f"{field} {problem}", f"{pointer}/windows/{index}/{field}")

@@ -93,6 +93,8 @@ def find_outdated_field(live: Sync, document: DesiredManifest | None) -> str:
         fields.append("suspend")
     if declared.spec.windows != live.spec.windows:
         fields.append("windows")
+    if declared.spec.stages != live.spec.stages:
+        fields.append("stages")
     return next((f"spec.{name}" for name in fields if get_object(document.manifest, "spec").get(name) is not None), "")
 
 

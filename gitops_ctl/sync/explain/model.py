@@ -30,6 +30,7 @@ _SPEC_FIELDS_FROM_CHECKOUT: Final = (
     "takeOverFrom",
     "syncWaves",
     "windows",
+    "stages",
 )
 """Sync spec fields that are taken from the checkout.
 

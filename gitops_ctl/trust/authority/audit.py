@@ -12,6 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document, DocumentKey
+from gitops_ctl.documents.rules.stages import list_selected_labels
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.trust.attribution.input_audit import (
     ENDORSE_TRAILER,
@@ -21,7 +22,15 @@ from gitops_ctl.trust.attribution.input_audit import (
     is_change_allowed,
 )
 from gitops_ctl.trust.attribution.input_history import InputHistoryReader
-from gitops_ctl.trust.authority.needs import PAUSED, AuthorityNeed, Fields, WriteIndex, list_deciding_fields
+from gitops_ctl.trust.authority.needs import (
+    PAUSED,
+    AuthorityNeed,
+    Fields,
+    WriteIndex,
+    build_stage_need,
+    list_deciding_fields,
+    read_label,
+)
 from gitops_ctl.trust.authority.screen import Authority
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG
@@ -62,7 +71,7 @@ class AuthorityAudit:
         confirmed = {document.place for document in self._writes.list_enforced()}
         for document in self._writes.list_candidates():
             if needs := self._writes.list_needs(document):
-                if message := self._find_denial(document, needs):
+                if message := self._find_denial(document, needs) or self._find_label_denial(document):
                     held[document.place] = document.to_diagnostic(
                         ObjectDiagnostic(ErrorCode.AUTHORITY_MISSING, message)
                     )
@@ -92,7 +101,34 @@ class AuthorityAudit:
         step = steps[change.commit]
         return "" if step <= self._history.baseline else self._explain(change, step, path, needs)
 
-    def _find_denial(self, document: Document, needs: Sequence[AuthorityNeed]) -> str:
+    def _find_label_denial(self, document: Document) -> str:
+        """Return why a CiscoDevice is held for a label that decides its stage, or an empty string."""
+        if document.id.group_kind != DEVICE:
+            return ""
+        for label, sync, is_held in self._stage_labels:
+            need = build_stage_need(document, label, sync, is_held=is_held)
+            if message := self._find_denial(document, [need], partial(read_label, label)):
+                return message
+        return ""
+
+    @cached_property
+    def _stage_labels(self) -> Sequence[tuple[str, Document, bool]]:
+        """Each label that the stages of a Sync select, with that Sync and whether it is held."""
+        labels = []
+        for sync in self._writes.list_syncs():
+            is_held = bool(self._find_denial(sync, self._writes.list_needs(sync)))
+            # The cluster keeps an earlier version of a held Sync, so the stages of those count.
+            versions = [before for _, _, before, _ in self._trace(sync) if before] if is_held else [sync]
+            keys = {key for version in versions for key in list_selected_labels(version.tree)}
+            labels += [(key, sync, is_held) for key in sorted(keys)]
+        return labels
+
+    def _find_denial(
+        self,
+        document: Document,
+        needs: Sequence[AuthorityNeed],
+        list_fields: Callable[[Document], Fields] = list_deciding_fields,
+    ) -> str:
         """Return why a document is held, or an empty string.
 
         It is held if a value that affects writes to a device was last changed by someone without the verbs in `needs`.
@@ -109,11 +145,11 @@ class AuthorityAudit:
         )
         if not any(self._explain(change, step, document.file, needs) for step, change in changes):
             return ""  # no earlier version has to be parsed
-        current = list_deciding_fields(document)
+        current = list_fields(document)
         settled = set[tuple[str, ...]]()
         denials: dict[tuple[str, ...], str] = {}
         for step, path, *versions in self._trace(document):
-            before, after = (list_deciding_fields(item) if item else {} for item in versions)
+            before, after = (list_fields(item) if item else {} for item in versions)
             changed = _list_differences(before, after) - settled
             # Pausing stops writes, and the verifier has required the verb for a new device.
             kind = document.id.group_kind

@@ -15,6 +15,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.check.sync_paths import SYNC, SyncPathIndex, find_sync_paths
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.rules.stages import list_selected_labels
 from gitops_ctl.documents.single_upgrade import ROLLOUT
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS, DIRECTORY_BOUND_VERBS, IOSXE_CONFIG
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG
@@ -101,6 +102,27 @@ def list_deciding_fields(document: Document) -> Fields:
     }
 
 
+def read_label(key: str, device: Document) -> Fields:
+    """Return one label of a CiscoDevice as its only deciding field."""
+    labels = get_object(device.tree, "metadata", "labels")
+    return {("metadata", "labels", key): canonical_json(labels[key])} if key in labels else {}
+
+
+def build_stage_need(device: Document, label: str, sync: Document, *, is_held: bool) -> AuthorityNeed:
+    """Return what a change of a label needs that a stage of `sync` selects.
+
+    Whoever adds such a stage accepts the labels as they are then. But the stages of a Sync that `is_held` are not in force.
+    """
+    reason = f"its label {label} decides its stage in Sync {sync.id.name}"
+    if is_held:
+        return AuthorityNeed("topology", DEVICE, device.file, reason)
+    return AuthorityNeed("topology", DEVICE, device.file, reason, sync, partial(_selects_label, label))
+
+
+def _selects_label(label: str, sync: JsonObject) -> bool:
+    return label in list_selected_labels(sync)
+
+
 def digest_device_access(obj: JsonObject) -> str:
     """Return a digest of which chassis a CiscoDevice is, and how it is reached. Empty values count as omitted."""
     spec = get_object(obj, "spec")
@@ -155,6 +177,10 @@ class WriteIndex:
         if kind == _CRD and document.id.name.endswith((f".{GROUP}", f".{CISCO_GROUP}")):
             return [AuthorityNeed("enforce", None, "", "it defines a kind that gitops-ctl acts on")]
         return self._list_user_needs(document, namespace) if kind in DECIDING_KINDS else ()
+
+    def list_syncs(self) -> Iterator[Document]:
+        """Yield the Syncs."""
+        return self._list_documents(SYNC)
 
     def list_devices(self, config: Document) -> list[Document]:
         """Return the CiscoDevice documents that a device config's `spec.deviceRef` may refer to."""

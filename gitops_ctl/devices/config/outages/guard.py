@@ -35,6 +35,7 @@ from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, r
 from gitops_ctl.devices.config.outages.text import describe_commit, describe_obstacle, describe_outages
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.config.plan.order import MutualWrites, WriteWait, plan_order
+from gitops_ctl.devices.config.plan.stages import FleetStages
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.consequences.cabling import DeviceSample, NetworkCabling, build_network_cabling
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -229,12 +230,15 @@ def _collect_inputs(
     absent = [
         item for key, item in fleet.absent.items() if (item.source, key.namespace) == (revision.source, namespace)
     ]
+    stages = FleetStages(fleet)
     devices = ((key.name, device) for key, device in fleet.devices.items() if key.namespace == namespace)
     return _Inputs(
         commit=revision.commit,
         versions=frozenset((*(get_version(*member) for member in members), *(item.version for item in absent))),
         consenting=frozenset(get_version(config, own) for config, own in members if own.has_outage_consent),
-        behind=frozenset((*(_describe_behind(fleet, *member) for member in behind), *map(_describe_absent, absent))),
+        behind=frozenset(
+            (*(_describe_behind(fleet, stages, *member) for member in behind), *map(_describe_absent, absent))
+        ),
         samples={name: device.sample.drop_stale(fleet.now) for name, device in devices},
         graph=graph,
     )
@@ -284,9 +288,13 @@ def get_version(config: ConfigState, declared: DeclaredConfig) -> ConfigVersion:
     return ConfigVersion(declared.file, declared.blob, config.key.name, declared.device)
 
 
-def _describe_behind(fleet: FleetState, config: ConfigState, declared: DeclaredConfig) -> _BehindConfig:
+def _describe_behind(
+    fleet: FleetState, stages: FleetStages, config: ConfigState, declared: DeclaredConfig
+) -> _BehindConfig:
     device = fleet.get_device(config)
     status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
+    if stages.is_waiting(config):
+        status = structs.replace(status, delay="it waits for an earlier stage")
     if device.is_upgrading:
         status = structs.replace(status, delay="a software rollout holds it")
     sent = config.grant.commit if config.grant and config.grant.state == "Granted" and config.is_changing else None
@@ -338,7 +346,8 @@ def _list_holds(
 
     for device, wait in judgement.order.waits.items():
         for version in due[device]:
-            yield version.name, OutageHold(_describe_wait(wait, judgement.obstacles), reason=wait.reason)
+            message = _describe_wait(wait, judgement.obstacles)
+            yield version.name, OutageHold(message, reason=wait.reason, first=tuple(wait.first))
 
 
 def _describe_hold(outage: str, names: str, void_reason: str) -> str:

@@ -11,7 +11,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_OUTAGE,
     ANNOTATION_ALLOW_OUTSIDE_WINDOW,
 )
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import STAGE_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, GrantDecision
 from gitops_ctl.devices.config.plan.state import FleetState
 
@@ -63,6 +63,8 @@ def _list_values(
         for consent in list_missing_types(config, declaration):
             yield CONSENT_ANNOTATION_BY_TYPE[consent], plan.digest
 
+    if decision.reason in STAGE_REASONS and not config.is_settled:
+        yield ANNOTATION_ALLOW_OUTSIDE_WINDOW, declaration.spec_digest
     if decision.reason not in _WAITS_FOR_CONSENT:
         return
     hold = fleet.outages.get(config.key)

@@ -10,6 +10,8 @@ Everything is derived from the objects' status, so an object that the Sync appli
 docs/explanation/grants.md.
 """
 
+from dataclasses import replace
+
 from gitops_ctl.api.cisco.iosxe_config_status import (
     Grant,
 )
@@ -24,6 +26,7 @@ from gitops_ctl.devices.config.plan.rotations import FleetRotations
 from gitops_ctl.devices.config.plan.rules import GrantRules
 from gitops_ctl.devices.config.plan.slot_queue import SlotQueue
 from gitops_ctl.devices.config.plan.slots import SlotTable
+from gitops_ctl.devices.config.plan.stages import FleetStages
 from gitops_ctl.devices.config.plan.state import Decisions, FleetState, holds_slot
 from gitops_ctl.devices.config.plan.terms import GrantBuilder
 from gitops_ctl.devices.config.plan.undo import FleetUndo
@@ -53,11 +56,15 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     rotations = FleetRotations(fleet, configs)
     decided |= rotations.decide(decided)
 
+    # A change waits until the devices of the earlier stages have it, and have stayed in sync for their soak.
+    stages = FleetStages(replace(fleet, configs=configs))
+    decided |= stages.decide(decided)
+
     # A member of a group waits until all the others are ready.
     decisions = {config.key: groups.decide(config, decided) for config in changeable}
 
     # A device whose change is held can still have its drift repaired.
-    held_repairs = HeldRepairs(fleet, changeable, decisions)
+    held_repairs = HeldRepairs(fleet, changeable, decisions, stages)
     decisions.update(held_repairs.list_kept())
 
     # Count the slots that stay in use, before any new one is given.
@@ -79,7 +86,7 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     decisions.update(held_repairs.admit(slots, rotations))
 
     # Add what the worker needs from Git, and keep the grants that differ from the stored ones.
-    builder = GrantBuilder(fleet, commits, claims, slots)
+    builder = GrantBuilder(fleet, commits, claims, slots, stages)
     changed = {}
     for config in changeable:
         decision = decisions[config.key]

@@ -6,23 +6,31 @@ The grant stays `Waiting`, so no worker takes it for a permission to write the h
 from collections.abc import Iterable, Iterator
 
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import STAGE_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision, WriteWindow
 from gitops_ctl.devices.config.plan.rotations import FleetRotations
 from gitops_ctl.devices.config.plan.slots import SlotTable
+from gitops_ctl.devices.config.plan.stages import FleetStages
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT, Decisions, FleetState, has_expired
 
 
 class HeldRepairs:
     """The held configurations whose device may be repaired now, as far as slots are left."""
 
-    def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], decisions: Decisions) -> None:
+    def __init__(
+        self, fleet: FleetState, configs: Iterable[ConfigState], decisions: Decisions, stages: FleetStages
+    ) -> None:
         self._fleet = fleet
+        self._decisions = dict(decisions)
+        self._stages = stages
         self._asking = [config for config in configs if self._may_repair(config, decisions[config.key])]
 
     def _may_repair(self, config: ConfigState, decision: GrantDecision | None) -> bool:
         hold = self._fleet.outages.get(config.key)
-        if not config.wants_held_repair or hold is None or decision is None or decision.reason != hold.reason:
+        if not config.wants_held_repair or decision is None:
+            return False
+        is_held = decision.reason in STAGE_REASONS or (hold is not None and decision.reason == hold.reason)
+        if not is_held or self._stages.holds_secret(config):
             return False
         # A consent to ignore the window is for the held spec, and not for a repair.
         is_closed = bool(self._fleet.windows.get(config.key, WriteWindow()).closed)
@@ -49,7 +57,9 @@ class HeldRepairs:
                 yield config.key, self._grant(config)
 
     def _grant(self, config: ConfigState) -> GrantDecision:
-        message = f"drift is being repaired; meanwhile {self._fleet.outages[config.key].message}"
+        held = self._decisions[config.key]
+        assert held is not None
+        message = f"drift is being repaired; meanwhile {held.message}"
         return GrantDecision("Waiting", GrantReason.HELD_REPAIR, message)
 
 

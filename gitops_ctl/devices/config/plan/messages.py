@@ -104,9 +104,13 @@ def describe_undo(config: ConfigState) -> str:
 
 def describe_closed_window(closed: str, config: ConfigState, declaration: DeclaredConfig) -> str:
     """Return `closed`, the reason why a change waits for a maintenance window, with the command to write it anyway."""
+    return f"{closed}. To write it now, {format_window_consent(config, declaration)}"
+
+
+def format_window_consent(config: ConfigState, declaration: DeclaredConfig) -> str:
+    """Return the instruction to sign the consent that lets a configuration pass its windows and its stage."""
     command = f"gitops-ctl consent outside-window {shlex.quote(declaration.file)} --name {config.key.name}"
-    void = _describe_void(ANNOTATION_ALLOW_OUTSIDE_WINDOW, declaration)
-    return f"{closed}. To write it now, run `{command}` and sign the change{void}"
+    return f"run `{command}` and sign the change{_describe_void(ANNOTATION_ALLOW_OUTSIDE_WINDOW, declaration)}"
 
 
 def format_retry(config: ConfigState) -> str:

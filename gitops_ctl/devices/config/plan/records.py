@@ -25,6 +25,7 @@ _HOLDS: Final = frozenset(
     {
         *(reason for reason, row in WAITS.items() if row.ender in (Ender.APPROVER, Ender.AUTHOR)),
         GrantReason.OTHER_WRITE_BLOCKED,
+        GrantReason.STAGE_BLOCKED,
     }
 )
 """The waits that a commit can end."""
@@ -45,7 +46,11 @@ class RecordGap(NamedTuple):
 
 def find_gap(config: ConfigState, declaration: DeclaredConfig) -> RecordGap | None:
     """Return what the record lacks, if Git declares the live spec by a commit that is not its newest."""
-    if not (new := _find_unrecorded(config, declaration)):
+    # Later stages must know all that a device lacks, also while its Sync has yet to apply the spec.
+    is_awaited = declaration.is_outdated and declaration.staged_generation
+    if not (new := declaration.commit if is_awaited else _find_unrecorded(config, declaration)) or new == _get_newest(
+        config
+    ):
         return None
     unwritten = tuple(item.commit for item in _close_written(config) if item.result == "Current")
     return RecordGap(declaration.file, config.key.name, _get_newest(config), new, unwritten)
@@ -219,7 +224,7 @@ def _is_held(fleet: FleetState, config: ConfigState) -> bool:
 
 
 def _list_holders(grant: Grant) -> tuple[str, ...]:
-    if grant.reason == GrantReason.OTHER_WRITE_BLOCKED:
+    if grant.reason in (GrantReason.OTHER_WRITE_BLOCKED, GrantReason.STAGE_BLOCKED):
         return ()
     return grant.outage_commits or (grant.commit or "",)
 

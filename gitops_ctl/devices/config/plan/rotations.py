@@ -93,15 +93,15 @@ class FleetRotations:
 
     def is_proven(self, config: ConfigState) -> bool:
         """Return True if none of a configuration's new values still needs a canary."""
-        return all(self._get(config, value).written for value in _list_untried(config))
+        return all(self._get(config, value).written for value in config.untried_secrets)
 
     def count_successes(self, config: ConfigState) -> int | None:
         """Return how many devices have the least proven of its new values, or None if no value limits the waves."""
-        return min((len(self._get(config, value).written) for value in _list_untried(config)), default=0) or None
+        return min((len(self._get(config, value).written) for value in config.untried_secrets), default=0) or None
 
     def describe_wait(self, config: ConfigState, slots: SlotTable) -> str:
         """Say for which canary a configuration's new values wait; "" if it may be written, also as that canary."""
-        for value in _list_untried(config):
+        for value in config.untried_secrets:
             rotation = self._get(config, value)
             if rotation.written:
                 continue
@@ -164,12 +164,6 @@ def _list_unsent(config: ConfigState) -> tuple[str, ...]:
     if config.has_lost_ownership and not config.is_in_sync:
         return tuple(item.identify(item.stored) for item in config.secret_values if item.stored)
     return config.new_secrets
-
-
-def _list_untried(config: ConfigState) -> list[str]:
-    """Return a configuration's new values, without those that its device had before the present ones."""
-    previous = {item.identify(item.previous) for item in config.secret_values if item.previous}
-    return [value for value in config.new_secrets if value not in previous]
 
 
 def _may_become_canary(config: ConfigState, value: str) -> bool:

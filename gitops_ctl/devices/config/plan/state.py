@@ -22,6 +22,7 @@ from gitops_ctl.devices.config.model import (
 )
 from gitops_ctl.devices.config.plan.cabling import Cabling, build_cabling
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.documents.rules.stages import Stage
 
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
@@ -52,6 +53,10 @@ class FleetState:
         outages: by object, if its write waits for a consent to an outage.
         expected_routes: by object, if its write was judged for outages.
         network_edits: by a commit whose hold has just ended, the one whose declared cables or facts have ended it.
+        stages: by object, if its Sync has stages.
+        merges: for a commit of a merged branch, the merge. All its commits take the stages as one.
+        returning: the objects whose write only brings back the data from before the last one.
+        unstaged_commits: those that wait for no stage.
     """
 
     configs: Collection[ConfigState]
@@ -69,6 +74,10 @@ class FleetState:
     outages: Mapping[NamespacedName, OutageHold] = field(default_factory=dict)
     expected_routes: Mapping[NamespacedName, tuple[ExpectedRoute, ...]] = field(default_factory=dict)
     network_edits: Mapping[str, str] = field(default_factory=dict)
+    stages: Mapping[NamespacedName, Stage] = field(default_factory=dict)
+    merges: Mapping[str, str] = field(default_factory=dict)
+    returning: Collection[NamespacedName] = ()
+    unstaged_commits: Collection[str] = ()
 
     def build_cabling(self, *, remembers: bool = False) -> Cabling:
         """Return the links between the devices. If it `remembers`, a device that is down keeps those that it had."""

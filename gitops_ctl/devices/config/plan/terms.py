@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.plan.consents import find_wait_reason, list_due_c
 from gitops_ctl.devices.config.plan.records import HoldReleases, build_records, list_carried_commits
 from gitops_ctl.devices.config.plan.restore import decide_restore_state
 from gitops_ctl.devices.config.plan.slots import SlotTable
+from gitops_ctl.devices.config.plan.stages import FleetStages
 from gitops_ctl.devices.config.plan.state import FleetState
 
 _MESSAGE_LIMIT: Final = 1000
@@ -27,11 +28,14 @@ _HOLD_REASONS: Final = (GrantReason.CONSENT_REQUIRED, GrantReason.HELD_REPAIR)
 class GrantBuilder:
     """Adds the terms to a decision: the commit, consents, Secrets, the limits of a slot, and the halt."""
 
-    def __init__(self, fleet: FleetState, commits: FleetCommits, claims: KeyClaims, slots: SlotTable) -> None:
+    def __init__(
+        self, fleet: FleetState, commits: FleetCommits, claims: KeyClaims, slots: SlotTable, stages: FleetStages
+    ) -> None:
         self._fleet = fleet
         self._commits = commits
         self._claims = claims
         self._slots = slots
+        self._stages = stages
         self._now = to_rfc3339(fleet.now)
         self._earlier_commits = list_carried_commits(fleet)
         self._releases = HoldReleases(fleet)
@@ -77,6 +81,7 @@ class GrantBuilder:
             new_secrets=config.new_secrets if declaration.secrets and decision.reason in SLOT_REASONS else None,
             single_use=is_single_use or None,
             not_after=self._find_window_end(config, decision),
+            stage=self._stages.build_status(config, decision),
             halt=halt,
             restore=decide_restore_state(config, declaration),
             resumes=config.resumes,

@@ -13,9 +13,9 @@ from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import STAGE_REASONS, GrantReason
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
-from gitops_ctl.devices.config.worker.decision import find_failure
+from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.device_read import observe_device
 from gitops_ctl.devices.config.worker.given_specs import GivenSpec
@@ -32,7 +32,7 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.plan.held import select_held
 from gitops_ctl.devices.yang.tree import ConfigNode
 
-_LONG_WAITS: Final = (GrantReason.HELD_REPAIR, GrantReason.OTHER_WRITE_BLOCKED)
+_LONG_WAITS: Final = (GrantReason.HELD_REPAIR, GrantReason.OTHER_WRITE_BLOCKED, *STAGE_REASONS)
 
 
 def is_repair_granted(status: IOSXEConfigStatus, generation: int) -> bool:
@@ -42,11 +42,15 @@ def is_repair_granted(status: IOSXEConfigStatus, generation: int) -> bool:
 
 
 def is_held(status: IOSXEConfigStatus, generation: int) -> bool:
-    """Return True if a generation waits for an outage or for another device, and was never sent."""
+    """Return True if a generation waits for an outage, a stage or another device, and was never sent."""
     grant = status.grant
     if grant is None or grant.generation != generation or find_failure(status, generation):
         return False
-    return bool(grant.outage_commits) or grant.reason in _LONG_WAITS
+    if grant.stage is not None and is_settled(status, generation):  # only a new secret waits
+        return False
+    # With stages, the write that this one relies on may be days away.
+    is_relying = grant.stage is not None and grant.reason == GrantReason.OTHER_WRITE_FIRST
+    return bool(grant.outage_commits) or grant.reason in _LONG_WAITS or is_relying
 
 
 class _GivenConfig:

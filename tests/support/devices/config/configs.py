@@ -135,6 +135,18 @@ def a_full_config() -> dict[str, Any]:
             "needsSlot": True,
             "harmlessOnly": True,
             "singleUse": True,
+            "stage": {
+                "name": "europe",
+                "waitsFor": "lab-1",
+                "commit": "a" * 40,
+                "notBefore": MOMENT,
+                "soak": {
+                    "generation": 1,
+                    "inSyncSince": MOMENT,
+                    "running": [{"change": "b" * 40, "since": MOMENT}],
+                    "finished": ["c" * 40],
+                },
+            },
             "newSecrets": ["enable/secret@2"],
             "restore": "Released",
             "resumes": "Owner",

@@ -56,6 +56,7 @@ class Fleet:
         self.windows, self.pace, self.has_default_policy = {}, None, False
         self.seen_plans = SeenPlans()
         self.outages = {}
+        self.stages, self.merges, self.returning, self.unstaged_commits = {}, {}, set(), set()
         for name in objects:
             self.add(name)
 
@@ -121,6 +122,10 @@ class Fleet:
             now=self.now,
             overdue=self.overdue,
             outages=self.outages,
+            stages=self.stages,
+            merges=self.merges,
+            returning=self.returning,
+            unstaged_commits=self.unstaged_commits,
             deleted=self.deleted,
             windows=self.windows,
             paces={config.key: self.pace for config in self.configs.values() if self.pace},

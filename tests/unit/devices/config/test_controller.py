@@ -38,6 +38,7 @@ def build_controller(client, inventory):
         find_network_edit=lambda *_: "",
         list_deleted_values=lambda _revision, _enforcements: {},
         read_outage_holds=lambda *_: asyncio.sleep(0, {}),
+        read_stage_history=None,
         earlier_objects=None,
         inventory=inventory,
         emit=discard_event,

@@ -8,7 +8,7 @@ import pytest
 from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import ConfigState, DeviceState
+from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState
 from gitops_ctl.devices.config.windows import WindowReader
 from tests.support.api.write_holds import a_paused_sync
 
@@ -23,8 +23,8 @@ async def read_hold_reason(sync, devices):
     state = ConfigState(key=NEW, generation=1, created="", device=NEW, drift_policy="revert", keys=frozenset())
     config = SimpleNamespace(state=state, marked=marked)
 
-    windows, _ = await WindowReader(client).read([config], inventory=inventory, outdated={NEW})
-    return windows[NEW].hold_reason
+    limits = await WindowReader(client).read([config], inventory, {NEW: DeclaredConfig(is_outdated=True)})
+    return limits.windows[NEW].hold_reason
 
 
 @pytest.mark.parametrize(("others", "reason"), [({}, "WritesPaused"), ({OLD: DeviceState()}, "")])

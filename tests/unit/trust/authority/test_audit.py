@@ -206,3 +206,33 @@ def test_verify_and_check_name_what_the_manager_holds(sites, capsys, monkeypatch
     assert (run(["check", "app/a"]), "GC1047" in capsys.readouterr().out) == (0, True)
     sites.commit("adm", message="reviewed\n\nEndorse-Input: app/a")
     assert verify(f"{accepted}..HEAD") == (0, [])
+
+
+def a_labelled_device(**labels):
+    device = a_device("sw9")
+    device["metadata"]["labels"] = labels
+    return {"app/a/sw9.yaml": device}
+
+
+def a_staged_sync(*selectors):
+    stages = [{"name": f"stage-{index}", "selector": selector} for index, selector in enumerate(selectors)]
+    return {"app/a/sync.yaml": a_sync("other", "other", stages=stages)}
+
+
+def test_a_label_that_a_stage_selects_needs_topology_from_when_the_stage_is_added(sites):
+    assert sites.commit("adm", a_labelled_device(site="hq")) == {}
+    assert sites.commit("ann", a_labelled_device(site="branch")) == {}
+    by_tier = {"matchExpressions": [{"key": "tier", "operator": "Exists"}]}
+    assert sites.commit("adm", a_staged_sync({"matchLabels": {"site": "lab"}}, by_tier)) == {}
+
+    assert sites.commit("ann", a_labelled_device(site="branch", room="7")) == {}
+    for labels in ({"site": "lab"}, {}, {"site": "branch", "tier": "1"}):
+        assert sites.commit("ann", a_labelled_device(**labels)) == {"sw9": MISSING}
+    assert sites.commit("ann", a_labelled_device(site="branch")) == {}
+    assert sites.commit("adm", a_labelled_device(site="lab")) == {}
+
+
+@pytest.mark.ci
+def test_removing_the_stages_without_authority_frees_no_label(sites):
+    assert sites.commit("adm", a_labelled_device(site="hq") | a_staged_sync({"matchLabels": {"site": "lab"}})) == {}
+    assert sites.commit("ann", a_labelled_device(site="lab") | a_staged_sync()) == {"other": MISSING, "sw9": MISSING}
