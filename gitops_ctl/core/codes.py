@@ -196,7 +196,7 @@ class ErrorCode(enum.Enum):
     NOT_OFFERED = ErrorSpec(3032, "not-offered", "NotOffered", "do it manually, as the message describes")
 
     # 304x: proposals
-    PUSH_REFUSED = ErrorSpec(3040, "push-refused", "PushRefused", "allow the account to push branches that start with gitops-ctl/")
+    PUSH_REFUSED = ErrorSpec(3040, "push-refused", "PushRefused", "allow the account to push branches that start with gitops-ctl/; for a rule about signatures, run `gitops-ctl doctor`")
     LEASE_LOST = ErrorSpec(3041, "lease-lost", "LeaseLost", "no action needed: the branch is read again")
     REFSPEC_REFUSED = ErrorSpec(3042, "refspec-refused", "RefspecRefused", "name one commit and one branch that is not the base branch")
     SIGNING_KEY_INVALID = ErrorSpec(3043, "signing-key-invalid", "SigningKeyInvalid", "store one SSH or OpenPGP private key in the Secret")

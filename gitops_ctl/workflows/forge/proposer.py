@@ -34,6 +34,7 @@ class Proposer:
         secret, data: the name and the content of the key's Secret.
         account: that of the token; None if it has none.
         is_registered: the account is seen to have the key.
+        is_tried: an earlier run had this token, key and address. Trying again would ask the user in each run.
     """
 
     secret: str
@@ -43,14 +44,15 @@ class Proposer:
     is_stored: bool
     account: SigningAccount | None
     is_registered: bool
+    is_tried: bool = False
 
     @property
     def _new_owner(self) -> SigningAccount | None:
         """The account to which the key is to be added."""
         account = self.account
-        if account and not self.is_registered and account.email == self.email and account.takes(self.key):
-            return account
-        return None
+        if account is None or self.is_registered or self.is_tried:
+            return None
+        return account if account.email == self.email and account.takes(self.key) else None
 
     def describe_registration(self) -> Iterator[str]:
         if account := self._new_owner:
@@ -116,7 +118,8 @@ async def prepare_proposer(
     data = stored or _generate_key(email, is_openpgp=bool(account and account.place.is_openpgp))
     key = load_signer(data, subject=f"Secret/{source.metadata.namespace}/{name}")
     is_registered = bool(stored and account and await account.has_key(rest, key))
-    return Proposer(name, data, key, email, bool(stored), account, is_registered)
+    is_tried = bool(stored and access.is_stored and current and current.email == email)
+    return Proposer(name, data, key, email, bool(stored), account, is_registered, is_tried)
 
 
 def _generate_key(email: str, *, is_openpgp: bool) -> dict[str, bytes]:

@@ -106,6 +106,10 @@ async def test_a_token_that_may_not_add_a_key_gets_the_page_and_the_key(provider
     assert HOST + page in problem.fix
     assert problem.fix.endswith(f"\n{proposer.key.public.strip()}")
 
+    stored = build_access(provider, is_stored=True)
+    again = await prepare_proposer(build_cluster(proposer), build_source(proposer.email), stored, forge)
+    assert (list(again.describe_registration()), (await again.register(stored, forge)).fix) == ([], problem.fix)
+
 
 async def test_a_github_app_is_told_to_use_an_account():
     forge = Account("github", refuses=["GET", "POST"])
