@@ -317,11 +317,12 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan, takeo
     The Sync's own document is exempt, so that a commit can open the window. So is a device's configuration with a
     consent to write outside the window. Whether that consent is for this spec is checked when the write is granted.
     So are `takeovers`, which change nothing but the owner. With `stages`, each device has windows of its own, which its
-    grant obeys. All their configurations are exempt then.
+    grant obeys. All their configurations are exempt then, and for the same reason so is one that an emergency reverts.
     """
     if not context.window.closed:
         return planned
 
+    reverted = context.request.revision.provenance.reverted_specs
     has_stages = bool(context.request.sync.spec.stages)
     own = tuple(
         action
@@ -330,6 +331,7 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan, takeo
         or action.id in takeovers
         or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
         or (action.id.group == CONFIG_GROUP and action.id.kind in DRIVER_BY_CONFIG_KIND and has_stages)
+        or (action.id.group == CONFIG_GROUP and (action.desired.file, action.id.name) in reverted)
     )
 
     # An existing object with the mode IfNotPresent is in no Inventory, so it is planned again and again.

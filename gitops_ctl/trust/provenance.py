@@ -19,6 +19,7 @@ from gitops_ctl.trust.authority.screen import Authority
 
 if TYPE_CHECKING:
     # `check` imports this module, and must not load the cryptography that comes with the other.
+    from gitops_ctl.trust.emergency.declaration import Emergency
     from gitops_ctl.trust.ranges import RangeRequest
 
 
@@ -78,6 +79,18 @@ class Provenance:
     def get(self, key: DocumentKey, pointer: str) -> FieldOrigin | None:
         """Return the commit and person that introduced the value at a JSON pointer, or None if none is on record."""
         return self.fields.get((key, pointer))
+
+    @cached_property
+    def emergencies(self) -> Mapping[str, Emergency]:
+        """The emergency reverts of the history, each by its signed commit and by the merge of that."""
+        recorded = self.request.emergencies if self.request else ()
+        return {commit: item for item in recorded for commit in (item.revert, item.commit)}
+
+    @cached_property
+    def reverted_specs(self) -> frozenset[tuple[str, str]]:
+        """The file and the name of each document that has its spec from an emergency revert."""
+        specs = ((key, origin) for (key, pointer), origin in self.fields.items() if pointer == "/spec")
+        return frozenset((key.file, key.id.name) for key, origin in specs if origin.commit in self.emergencies)
 
     def get_void_reason(self, key: DocumentKey, pointer: str) -> str:
         """Return why a value in Git authorizes nothing; empty if it is valid or absent."""

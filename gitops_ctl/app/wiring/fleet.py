@@ -13,6 +13,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.devices.config.controller import ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforcement
 from gitops_ctl.devices.config.earlier_objects import EarlierObjects
+from gitops_ctl.devices.config.emergency import EmergencyWrites
 from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.devices.config.outages.guard import OutageGuard
 from gitops_ctl.devices.config.stage_history import StageHistory
@@ -156,6 +157,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         list_deleted_values=partial(_list_deleted_keys, shared),
         read_outage_holds=guard.read_holds,
         read_stage_history=StageHistory(shared.revisions, shared.reader.open_store, shared.reader.documents).complete,
+        read_emergencies=EmergencyWrites(shared.revisions, shared.reader.open_store, shared.reader.documents).complete,
         get_expected_routes=guard.get_expected_routes,
         earlier_objects=EarlierObjects(shared.reader.open_store, shared.reader.documents),
         inventory=TopologyInventory(topology.caches, topology.options),

@@ -16,6 +16,7 @@ from gitops_ctl.api.base import digest_spec, parse_or_none
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_HISTORY_ENTRIES,
     ApplyRecord,
     Grant,
     IOSXEConfigStatus,
@@ -183,6 +184,7 @@ def add_status(state: ConfigState, config: IOSXEConfig) -> ConfigState:
         changed_at=changed_at,
         applied_commit=status.last_applied_commit or "",
         written_commits=tuple(applied)[:2],
+        past_writes=_list_past_writes(status),
         has_unverified=_has_unverified(status),
         missed_specs=_count_missed_specs(status, generation),
         secret_values=tuple(filter(None, (parse_or_none(SecretValue, get_json(item)) for item in values))),
@@ -261,6 +263,12 @@ def _read_attempt(status: IOSXEConfigStatus) -> _AttemptSummary:
         return msgspec.json.decode(status.attempt, type=_AttemptSummary)
     except msgspec.DecodeError:
         return _AttemptSummary()  # the worker reports `AttemptUnreadable`
+
+
+def _list_past_writes(status: IOSXEConfigStatus) -> tuple[tuple[str, str], ...]:
+    applied = (write for write in status.history if write.result == "Applied" and write.trigger != "Undo")
+    writes = tuple((write.commit, write.at) for write in applied if write.commit)
+    return (*writes, ("", "")) if writes and len(status.history) < MAX_HISTORY_ENTRIES else writes
 
 
 def _wants_slot(status: IOSXEConfigStatus, generation: int) -> bool:

@@ -83,6 +83,7 @@ class ConfigDependencies:
         list_earlier_commits, find_network_edit, list_deleted_values: are called in a thread too.
         get_expected_routes: `OutageGuard.get_expected_routes`.
         read_stage_history: `StageHistory.complete`. It is called only if a Sync has stages.
+        read_emergencies: `EmergencyWrites.complete`.
         require_crd: raises unless the cluster's CRD of a kind has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
         system_namespace: the manager's own, which has the records of the devices.
@@ -97,6 +98,7 @@ class ConfigDependencies:
     list_deleted_values: ListDeletedValues
     read_outage_holds: ReadOutageHolds
     read_stage_history: Callable[[FleetState], Awaitable[FleetState]]
+    read_emergencies: Callable[[FleetState], Awaitable[FleetState]]
     earlier_objects: EarlierObjectReader
     inventory: DeviceInventory
     emit: Emit

@@ -81,6 +81,8 @@ class ConfigState:
         changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
         is_checked: its `checks.mode` takes back a change that loses something.
         applied_commit: of the last spec that the device has had.
+        past_writes: the commit and the time of each applied write in the history, newest first. An empty pair ends
+            them if the history has lost none.
         has_unverified: a value was written, and the device does not show it.
         missed_specs: how many specs in a row were replaced before they had an outcome.
         unready_since: while the plan has a new value of a secret: since when the device has not been ready.
@@ -124,6 +126,7 @@ class ConfigState:
     is_checked: bool = False
     applied_commit: str = ""
     written_commits: tuple[str, ...] = ()
+    past_writes: tuple[tuple[str, str], ...] = ()
     has_unverified: bool = False
     missed_specs: int = 0
     secret_values: tuple[SecretValue, ...] = ()
@@ -293,6 +296,24 @@ class SeenCommit(NamedTuple):
     commit: str
 
 
+class EmergencyWrite(NamedTuple):
+    """What the write of an emergency revert passes on a device for which it carries no other commit.
+
+    Attributes:
+        is_return: the device ran this data in the 72 hours before the revert, so it needs no consent.
+    """
+
+    person: str
+    passes_deny: bool
+    is_return: bool
+
+    def select_window(self, window: WriteWindow) -> WriteWindow:
+        """Return what is left of a device's windows. A pause stays."""
+        if window.hold_reason:
+            return window
+        return WriteWindow() if self.passes_deny else window.by_deny or WriteWindow()
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DeclaredConfig:
     """The declaration of one live IOSXEConfig in the accepted revision.
@@ -319,6 +340,7 @@ class DeclaredConfig:
         window_consent_at: when the manager first saw that consent.
         staged_generation: of its Sync, if that has stages.
         device_labels: of its CiscoDevice in Git; None without stages, or if Git does not decide them.
+        emergency: set if an emergency revert introduced the spec, and its write would carry no other commit.
         given_consents: the value of each consent annotation in Git, valid or not.
         has_outage_consent: it has a signed one. That may be for other outages.
         void_consents: consent type, HALTED_CHANGE or OUTAGE, to the reason why the one in Git does not count.
@@ -350,6 +372,7 @@ class DeclaredConfig:
     window_consent_at: str = ""
     staged_generation: int = 0
     device_labels: Mapping[str, str] | None = None
+    emergency: EmergencyWrite | None = None
     given_consents: Mapping[str, str] = field(default_factory=dict)
     has_outage_consent: bool = False
     void_consents: Mapping[str, str] = field(default_factory=dict)
@@ -485,12 +508,14 @@ class WriteWindow(NamedTuple):
         closes_at: when its windows close, if that is soon.
         hold_reason: set if the cause is a pause or a suspended Sync, and not a window.
         opens_at: when its closed windows open, if that is known.
+        by_deny: the same by its Deny windows alone; None if it has none.
     """
 
     closed: str = ""
     closes_at: datetime | None = None
     hold_reason: str = ""
     opens_at: datetime | None = None
+    by_deny: WriteWindow | None = None
 
 
 def get_rollback_advice(driver: str) -> str:

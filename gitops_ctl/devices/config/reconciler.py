@@ -232,6 +232,7 @@ class GrantReconciler:
         fleet = await self.records.complete(fleet)
         if stages:
             fleet = await self._deps.read_stage_history(fleet)
+        fleet = await self._deps.read_emergencies(fleet)
         outages = await self._deps.read_outage_holds(fleet, self._deps.inventory.get_graph())
         fleet = replace(fleet, outages=outages, expected_routes=self._deps.get_expected_routes())
         return replace(fleet, network_edits=await self._read_network_edits(fleet))

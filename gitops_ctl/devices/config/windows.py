@@ -8,7 +8,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_str
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import DeviceInventory
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, Pace, WriteWindow
@@ -139,17 +139,23 @@ class WindowReader:
         stages = read_stages(obj)
         return _SyncSettings(
             read_s=now_s,
-            window=_judge_windows(windows, now),
+            window=judge_windows(windows, now),
             holds=SyncHolds.from_sync(obj),
             devices_at_once=read_devices_at_once(obj),
             exists=bool(obj),
             generation=get_int(obj, "metadata", "generation"),
             stages=stages,
-            stage_windows=[_judge_windows(stage.windows, now) for stage in stages],
+            stage_windows=[judge_windows(stage.windows, now) for stage in stages],
         )
 
 
-def _judge_windows(windows: Sequence[JsonObject], now: datetime) -> WriteWindow:
+def judge_windows(windows: Sequence[JsonObject], now: datetime) -> WriteWindow:
+    """Return whether some windows allow a write now, and whether their Deny windows alone do."""
+    denying = [window for window in windows if get_str(window, "kind") == "Deny"]
+    return _evaluate(windows, now)._replace(by_deny=_evaluate(denying, now) if denying else None)
+
+
+def _evaluate(windows: Sequence[JsonObject], now: datetime) -> WriteWindow:
     state = evaluate_windows(windows, now=now)
     if state.closed:
         return WriteWindow(state.closed, opens_at=state.opens_at)

@@ -292,7 +292,12 @@ def _describe_behind(
     fleet: FleetState, stages: FleetStages, config: ConfigState, declared: DeclaredConfig
 ) -> _BehindConfig:
     device = fleet.get_device(config)
-    status = add_window(read_status(config), fleet.windows.get(config.key, WriteWindow()))
+    status = read_status(config)
+    window = fleet.windows.get(config.key, WriteWindow())
+    if declared.emergency:
+        status = structs.replace(status, needs_no_consent=declared.emergency.is_return)
+        window = declared.emergency.select_window(window)
+    status = add_window(status, window)
     if stages.is_waiting(config):
         status = structs.replace(status, delay="it waits for an earlier stage")
     if device.is_upgrading:

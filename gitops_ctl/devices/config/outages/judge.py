@@ -304,5 +304,7 @@ def _list_terms(
         config = files.read_object(new)
         is_signed = question.is_signed(new, get_consent(config))
         terms = read_terms(files.read_object(old), config, is_signed=is_signed)
+        if question.statuses[new.name].needs_no_consent:
+            terms = terms._replace(is_guarded=False)
         is_return = partial(files.is_return, ConfigWrite(old, new), question.statuses[new.name].written)
         yield new.device, terms._replace(is_return=is_return)

@@ -20,6 +20,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
         void_consent: if the controller asks it for a consent to outages, the one that it has, or "". The manager knows
             that from Git.
         kept_outages: the commits and the due consent of each hold that lacks a sample. Only a preview reads them.
+        needs_no_consent: an emergency revert returns it to data that it ran.
     """
 
     base: str
@@ -30,6 +31,7 @@ class SwitchStatus(Struct, frozen=True, omit_defaults=True, gc=False):
     void_consent: str | None = None
     written: tuple[str, ...] = ()
     kept_outages: tuple[tuple[tuple[str, ...], str], ...] = ()
+    needs_no_consent: bool = False
 
 
 def read_status(config: ConfigState) -> SwitchStatus:

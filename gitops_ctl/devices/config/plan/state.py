@@ -92,12 +92,15 @@ class FleetState:
         """Return the `WriteWindow` that says whether a configuration may be written now, and if not, why.
 
         A consent to ignore the window covers the write of one spec and its undo. It covers no later repair, and ends no
-        pause.
+        pause. The same goes for an emergency revert, which passes a Deny window only if the trust policy says so.
         """
         window = self.windows.get(config.key, WriteWindow())
-        is_allowed = self.declarations[config.key].ignores_window and (is_undo or not config.is_settled)
-        if is_allowed and not window.hold_reason:
+        declaration = self.declarations[config.key]
+        is_first_write = is_undo or not config.is_settled
+        if declaration.ignores_window and is_first_write and not window.hold_reason:
             return WriteWindow()
+        if declaration.emergency and (is_first_write or declaration.is_outdated):
+            return declaration.emergency.select_window(window)
         return window
 
 
