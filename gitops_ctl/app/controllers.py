@@ -128,7 +128,8 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     def get_delivery(source: NamespacedName) -> SourceDelivery | None:
         return deliveries.get_delivery(source)
 
-    find_stale_files = StaleSandbox(STALE_CHECK_MODULE).find_stale_files
+    stale_sandbox = StaleSandbox(STALE_CHECK_MODULE)
+    find_stale_files = stale_sandbox.find_stale_files
     sources = GitSourceController(
         client,
         git=git,
@@ -157,7 +158,12 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     disabled = [package for package, settings in jobs.items() if settings is None]
     deliveries = DeliveryMonitor(shared, documents, sources=sources.informer, syncs=syncs.informer, disabled=disabled)
     options = ProposalOptions(
-        allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing, revisions=revisions
+        allow_file=allow_file,
+        require_leader=require_leader,
+        namespace=namespace,
+        timing=timing,
+        revisions=revisions,
+        plan_resolve=stale_sandbox.plan_resolve,
     )
     proposals = ProposalController(client, git=git, clones=clones, events=events, http=http, options=options)
     sandbox = replace(
@@ -180,6 +186,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             require_leader=require_leader,
             deliveries=deliveries,
             find_stale_files=find_stale_files,
+            pusher=git,
             on_push=sources.request_poll,
             on_pulls=proposals.enqueue_pulls,
         ),

@@ -336,6 +336,13 @@ spec:
                     - OnConflict
                     - Always
                     type: string
+                  completePullRequests:
+                    type: boolean
+                    description: 'Push the resolved files to a pull request that changes only the data, and propose those
+                      that the branch lacks.
+
+
+                      Off if omitted. `forge connect` turns it on, unless it is `false`.'
                 required:
                 - name
                 - email

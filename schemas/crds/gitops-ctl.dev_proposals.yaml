@@ -127,8 +127,8 @@ spec:
                 pattern: ^[a-z0-9]([-a-z0-9./]*[a-z0-9])?$
                 type: string
               changes:
-                description: Edits to propose. Without these and `revert`, the pull request is closed, unless a user changed
-                  it.
+                description: Edits to propose. Without these, `revert` and `resolve`, the pull request is closed, unless a
+                  user changed it.
                 items:
                   description: One edit to one file.
                   properties:
@@ -200,6 +200,9 @@ spec:
                 pattern: ^[0-9a-f]{40}$
                 type: string
                 description: A commit of the base branch to take back, instead of `changes`.
+              resolve:
+                type: boolean
+                description: Write the resolved files of the base branch that do not match their data, instead of `changes`.
               expires:
                 format: date-time
                 maxLength: 35

@@ -143,6 +143,11 @@ class ProposerSpec(Model):
     """Secret with the SSH or OpenPGP private key."""
     refresh: Refresh = "OnConflict"
     """When to rebuild an open pull request after its base branch moves. Rebuilding drops its approvals."""
+    complete_pull_requests: bool | None = None
+    """Push the resolved files to a pull request that changes only the data, and propose those that the branch lacks.
+
+    Off if omitted. `forge connect` turns it on, unless it is `false`.
+    """
 
 
 class GitSourceSpec(Model):

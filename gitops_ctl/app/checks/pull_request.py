@@ -16,11 +16,14 @@ from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
 from gitops_ctl.documents.nac.files import ListedFiles
 from gitops_ctl.documents.nac.model import Override
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
+from gitops_ctl.git.source.checks.completion import Completion
+from gitops_ctl.git.source.checks.completion_plan import register_completion_planner
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, register_device_comparison
 from gitops_ctl.git.source.checks.job_plans import register_live_inputs
 from gitops_ctl.git.source.checks.merge_rules import MergeFindings, register_merge_rule
 from gitops_ctl.git.source.checks.model import PullCheckRequest
 from gitops_ctl.git.source.checks.sandbox import serve
+from gitops_ctl.git.source.checks.trial_merge import TrialMerge
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 
 
@@ -45,6 +48,13 @@ def register_device_checks() -> None:
     register_tree_rule("nac", checks.check_raw_data)
     register_merge_rule("values", _check_new_values)
     register_device_comparison("iosxe", checks.compare)
+    register_completion_planner("nac", _plan_completion)
+
+
+def _plan_completion(trial: TrialMerge) -> Completion | None:
+    from gitops_ctl.app.checks.completion import CompletionPlanner  # noqa: PLC0415
+
+    return CompletionPlanner(trial).plan()
 
 
 def _check_new_values(change: PullChange, request: PullCheckRequest) -> MergeFindings:

@@ -8,17 +8,20 @@ import msgspec
 import pygit2
 
 from gitops_ctl.api.gitops.git_source import MAX_STALE_CONFIGS
-from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, truncate
+from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, format_list, truncate
 from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.sandbox.limits import apply_limits, die_with_parent
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
+from gitops_ctl.git.forge.file_edits import Resolve, ResolvedFile
 from gitops_ctl.git.source.checks.child_limits import MAPPED_BYTES, NICENESS
 from gitops_ctl.git.source.resolved_files import MAX_CACHE_BYTES, StaleReport, StaleRequest
 from gitops_ctl.workflows.changes.data_commits import find_data_commits
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import find_stale_in_tree
 from gitops_ctl.workflows.projects.trees import open_commit_tree
+from gitops_ctl.workflows.projects.unresolved import find_unresolved_changes, plan_commit
 
 
 def check_commit(request: StaleRequest) -> StaleReport:
@@ -31,11 +34,32 @@ def check_commit(request: StaleRequest) -> StaleReport:
         if request.held_files:
             suspect = SuspectCommit(request.commit, request.held_files, request.held_interfaces)
             return StaleReport((), data_commits=find_data_commits(store, suspect, cache))
+        if request.plans_resolve:
+            return StaleReport((), resolve=plan_resolve(store, request.commit, cache))
         stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)
     messages = tuple(truncate(item.message, limit=MESSAGE_LIMIT) for item in stale[:LIST_LIMIT])
     configs = tuple(name for item in stale for name in item.configs)[:MAX_STALE_CONFIGS]
     encoded = msgspec.json.encode(cache)
     return StaleReport(messages, encoded.decode() if len(encoded) <= MAX_CACHE_BYTES else "", configs)
+
+
+def plan_resolve(store: ObjectStore, commit: str, cache: ResolveCache) -> Resolve:
+    """Return the files that resolving a commit would write, and the commits whose data they lack."""
+    due = plan_commit(store, cache, commit)
+    if due.errors:
+        return Resolve(obstacle=f"the data cannot be resolved: {due.errors[0].file}: {due.errors[0].message}")
+
+    # Without the commits, the verifier could not hold their authors to the verbs of the files.
+    causes = find_unresolved_changes(store, commit, due.contents, cache)
+    if not all(cause.is_exact for cause in causes):
+        return Resolve(obstacle="the data was changed too many commits ago to tell by whom; run `gitops-ctl commit`")
+    if edited := set(due.contents).difference(*(cause.files for cause in causes)):
+        names = format_list(sorted(edited))
+        return Resolve(obstacle=f"no change of the data explains {names}; revert the edit of the generated fields")
+
+    entries = {path: find_entry(store, store.links(commit).tree, path) for path in sorted(due.contents)}
+    files = (ResolvedFile(path, entry.id if entry else "", due.contents[path]) for path, entry in entries.items())
+    return Resolve(tuple(files), tuple(cause.commit for cause in reversed(causes)))
 
 
 def serve(seconds: int, memory_bytes: int) -> None:

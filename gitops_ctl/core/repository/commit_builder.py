@@ -202,6 +202,20 @@ def commit_files(  # noqa: PLR0913  each is a part of the commit
     tree = write_tree(store, base_tree, changes)
     if tree == base_tree:
         raise InternalError("cannot create an empty commit")
+    return commit_tree(store, tree, parents=parents, message=message, author=author, at=at, signer=signer)
+
+
+def commit_tree(  # noqa: PLR0913  each is a part of the commit
+    store: ObjectStore,
+    tree: str,
+    *,
+    parents: tuple[str, ...],
+    message: str,
+    author: GitIdentity,
+    at: datetime,
+    signer: PayloadSigner | None,
+) -> str:
+    """Create a commit of a stored tree, and return its ID. The other arguments are those of `commit_files`."""
     person = author.format(at)
     links = f"tree {tree}\n" + "".join(f"parent {parent}\n" for parent in parents)
     head = b"%sauthor %s\ncommitter %s\n" % (links.encode(), person, person)

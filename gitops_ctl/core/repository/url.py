@@ -114,3 +114,9 @@ def _parse_port(text: str | None, default: int) -> int:
 
 def _url_error(detail: str, *, hint: str = "") -> Refused:
     return Refused(f"invalid repository URL: {detail}", code=ErrorCode.URL_REFUSED, hint=hint)
+
+
+def get_repository_key(url: str) -> str:
+    """Return a Git URL's host and path, without `.git` or a trailing slash, so that https and ssh URLs match."""
+    parsed = parse_url(url, allow_file=True)
+    return f"{parsed.host}{parsed.path.removesuffix('/').removesuffix('.git')}"

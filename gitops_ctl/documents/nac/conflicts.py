@@ -73,6 +73,11 @@ def check_conflict(data: bytes, *, file: str) -> list[Diagnostic]:
     return [Diagnostic(ErrorCode.NAC_RESOLVED_STALE, message, file, line, hint=hint)]
 
 
+def list_generated(obj: JsonObject) -> dict[str, JsonValue]:
+    """Return the fields of a resolved file's spec that are written from the data."""
+    return {key: value for key, value in get_object(obj, "spec").items() if key in _FROM_DATA}
+
+
 def _list_settings(obj: JsonObject) -> dict[str, JsonValue]:
     settings = {
         f"{part}.{key}": value

@@ -4,13 +4,13 @@ Files are always edited from the base, never from an older proposal branch, and 
 whose result is already present does nothing, so the same function tells whether the base has the change.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeAlias, cast
 
 from gitops_ctl.api.gitops.proposal import ProposalChange, ProposalSpec
-from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.canonical import digest, digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
@@ -36,7 +36,32 @@ class Revert:
     commit: str
 
 
-ProposedChange: TypeAlias = tuple[FileEdit, ...] | Revert
+@dataclass(frozen=True, slots=True)
+class ResolvedFile:
+    """The new content of a resolved file, or None to remove it. `replaces` is its present blob, or empty."""
+
+    path: str
+    replaces: str
+    content: bytes | None
+
+
+@dataclass(frozen=True, slots=True)
+class Resolve:
+    """A proposed change that writes the resolved files which the data of the base branch has made stale.
+
+    Attributes:
+        commits: those that changed the data.
+        obstacle: why the files cannot be written, if they cannot.
+    """
+
+    files: tuple[ResolvedFile, ...] = ()
+    commits: tuple[str, ...] = ()
+    obstacle: str = ""
+
+
+PlanResolve: TypeAlias = Callable[[str, str], Awaitable[Resolve | None]]
+"""Resolves a commit, given the path of its clone and its ID. Returns None if that did not finish."""
+ProposedChange: TypeAlias = tuple[FileEdit, ...] | Revert | Resolve
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +82,15 @@ class EditedFiles:
 
 
 def parse_change(spec: ProposalSpec) -> ProposedChange:
-    """Return a Proposal's file edits, or its `Revert`. Raises Refused if it has both, or if a change is invalid."""
+    """Return a Proposal's file edits, its `Revert`, or a `Resolve` whose files are still to be read.
+
+    Raises:
+        Refused: it has several of those, or a change is invalid.
+    """
+    if spec.resolve and (spec.changes or spec.revert):
+        raise Refused("resolve excludes changes and revert", code=ErrorCode.CHANGE_INVALID, subject="resolve")
+    if spec.resolve:
+        return Resolve()
     if spec.revert is not None and spec.changes:
         raise Refused("a revert must not have changes", code=ErrorCode.CHANGE_INVALID, subject="revert")
     return parse_edits(spec.changes) if spec.revert is None else Revert(spec.revert)
@@ -105,6 +138,8 @@ def edit_to_json(edit: FileEdit) -> JsonObject:
 
 def digest_edits(edits: ProposedChange) -> str:
     """Return a digest of the edits, or of the commit to revert. It does not depend on the base branch."""
+    if isinstance(edits, Resolve):
+        return digest({file.path: digest_bytes(file.content or b"") for file in edits.files})
     return digest(edits.commit if isinstance(edits, Revert) else [edit_to_json(edit) for edit in edits])
 
 

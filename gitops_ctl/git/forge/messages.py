@@ -20,7 +20,8 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.edit.editor import Absent, YamlEdit
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.git.forge.comments import escape_quick_actions
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Revert
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Resolve, Revert
+from gitops_ctl.trust.verify.completion import format_trailers
 
 MAX_BODY: Final = 60_000
 """Maximum characters in a pull request body. Forges truncate or reject longer ones."""
@@ -219,10 +220,14 @@ def format_commit_message(inputs: MessageInputs, *, operation: str, content: str
         f"Gitops-Ctl-Operation: {operation}",
         f"Gitops-Ctl-Content: {content}",
     ]
-    return "\n".join(lines) + "\n"
+    completed = format_trailers(inputs.edits.commits) if isinstance(inputs.edits, Resolve) else ""
+    return "\n".join(lines) + "\n" + completed
 
 
 def _list_changes(edits: ProposedChange, format_edit: Callable[[FileEdit], str], *, prefix: str = "") -> list[str]:
+    if isinstance(edits, Resolve):
+        paths = [f"{prefix}resolve {format_code(file.path)}" for file in edits.files]
+        return paths or [f"{prefix}run `gitops-ctl commit` in a checkout"]
     return [f"{prefix}revert commit {edits.commit}"] if isinstance(edits, Revert) else list(map(format_edit, edits))
 
 

@@ -33,8 +33,17 @@ from gitops_ctl.core.repository.remote.transport import FetchRequest, GitTranspo
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.git.forge.errors import BaseMissing
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Revert, apply_edits, require_removed
+from gitops_ctl.git.forge.file_edits import (
+    EditedFiles,
+    FileEdit,
+    ProposedChange,
+    Resolve,
+    Revert,
+    apply_edits,
+    require_removed,
+)
 from gitops_ctl.git.proposal.model import BranchTip
+from gitops_ctl.git.proposal.resolve import write_resolved
 from gitops_ctl.git.proposal.revert import merge_file, revert_commit
 
 
@@ -161,13 +170,13 @@ class ProposalBranch:
     async def require_removed(self, commit: str, edits: ProposedChange, *, since: str) -> None:
         """Check that the keys to remove have not merely moved to another YAML document between `since` and `commit`.
 
-        Nothing is checked for a revert, or if `since` cannot be fetched.
+        Nothing is checked for other changes than edits, or if `since` cannot be fetched.
 
         Raises:
             SpliceRefused: a key has moved.
         """
         if (
-            not isinstance(edits, Revert)
+            isinstance(edits, tuple)
             and any(edit.op == "remove" for _, edit in edits)
             and await self.ensure_commits(since)
         ):
@@ -323,9 +332,11 @@ def commit_edited(store: ObjectStore, base: str, edited: EditedFiles, *, message
 
 
 def edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFiles:
-    """Return the files of a Git tree after the edits or the revert."""
+    """Return the files of a Git tree after a proposed change."""
     if isinstance(edits, Revert):
         return revert_commit(store, tree, edits.commit)
+    if isinstance(edits, Resolve):
+        return write_resolved(store, tree, edits)
     return apply_edits(partial(read_file, store, tree), edits)
 
 

@@ -14,12 +14,14 @@ from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_str
 from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.git.forge.file_edits import PlanResolve
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
 from gitops_ctl.git.proposal.branch import ProposalGit
 from gitops_ctl.git.proposal.dependencies import ProposalDependencies
 from gitops_ctl.git.proposal.judge import ProposalJudge
 from gitops_ctl.git.proposal.reconciler import ProposalReconciler
+from gitops_ctl.git.proposal.resolve import ResolveReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
@@ -40,6 +42,7 @@ class ProposalOptions:
         require_leader: raises LeadershipLost if the manager may no longer write.
         adapter: the adapter factory; by default it uses `http`.
         revisions: the accepted revisions, by whose policies proposals are judged.
+        plan_resolve: resolves the data of such a revision, for a Proposal with `spec.resolve`.
     """
 
     workers: int = 4
@@ -49,6 +52,7 @@ class ProposalOptions:
     timing: InformerTiming | None = None
     adapter: AdapterFactory | None = None
     revisions: AcceptedRevisions | None = None
+    plan_resolve: PlanResolve | None = None
 
 
 class ProposalController(ManagedController):
@@ -80,6 +84,7 @@ class ProposalController(ManagedController):
         revisions = self._options.revisions
         if revisions is not None:
             revisions.subscribe(self._enqueue_for_source)
+        plan_resolve = self._options.plan_resolve
         deps = ProposalDependencies(
             client=client,
             resource=PROPOSAL,
@@ -91,6 +96,9 @@ class ProposalController(ManagedController):
             adapter=self._options.adapter or build_adapter_factory(http, client.clock),
             apps=GithubAppTokens(http, client.clock),
             judge=None if revisions is None else ProposalJudge(revisions, clones, client.clock),
+            resolver=None
+            if revisions is None or plan_resolve is None
+            else ResolveReader(revisions, clones, plan_resolve),
         )
         self.reconciler = ProposalReconciler(
             deps,

@@ -17,12 +17,13 @@ from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchReques
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.git.forge import credentials
-from gitops_ctl.git.forge.file_edits import ProposedChange
+from gitops_ctl.git.forge.file_edits import ProposedChange, Resolve, parse_change
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory
 from gitops_ctl.git.proposal.branch import Authorship, ProposalBranch, ProposalGit
 from gitops_ctl.git.proposal.judge import JudgedChange, Judgement, ProposalJudge
 from gitops_ctl.git.proposal.plan import OPEN
+from gitops_ctl.git.proposal.resolve import ResolveReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.kube.runtime.events import EventRecorder
@@ -47,6 +48,17 @@ class ProposalDependencies:
     adapter: AdapterFactory
     apps: GithubAppTokens
     judge: ProposalJudge | None = None
+    resolver: ResolveReader | None = None
+
+
+async def load_change(deps: ProposalDependencies, proposal: Proposal, *, is_ended: bool) -> ProposedChange:
+    """Return the change of a Proposal. For `spec.resolve`, that has the files of the source's accepted revision."""
+    change = parse_change(proposal.spec)
+    if not isinstance(change, Resolve) or is_ended:
+        return change
+    if deps.resolver is None:
+        raise Unavailable("this manager resolves no data")
+    return await deps.resolver.read(NamespacedName(proposal.metadata.namespace, proposal.spec.source_ref.name))
 
 
 async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_file: bool) -> ProposalBranch:

@@ -19,7 +19,7 @@ from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.commit_builder import create_alternate_repository
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.edit.editor import SpliceRefused
-from gitops_ctl.git.forge.file_edits import ProposedChange, digest_edits
+from gitops_ctl.git.forge.file_edits import ProposedChange, Resolve, digest_edits
 from gitops_ctl.git.proposal.branch import Authorship, commit_edited, edit_tree
 from gitops_ctl.trust.approvers import list_approvers, list_pull_approvers
 from gitops_ctl.trust.chain import RangeRequest
@@ -27,6 +27,7 @@ from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.trust.verify.completion import format_trailers
 
 _KNOWN_RESULTS: Final = 200
 _NO_FORGE_KEY: Final = "the trust policy has no key of the forge, so merge it on a workstation, with a signed commit"
@@ -121,7 +122,8 @@ def _write_proposal(store: ObjectStore, parent: str, change: JudgedChange) -> st
         return None
     if not edited.changed:
         return None
-    return commit_edited(store, parent, edited, message="Proposal\n", authorship=change.authorship)
+    trailers = format_trailers(change.edits.commits) if isinstance(change.edits, Resolve) else ""
+    return commit_edited(store, parent, edited, message=f"Proposal\n\n{trailers}", authorship=change.authorship)
 
 
 def _judge_merge(checkout: Checkout, request: RangeRequest, head: str, *, tree: str, has_forge: bool) -> Judgement:

@@ -38,16 +38,22 @@ from gitops_ctl.core.errors import (
 )
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_str
-from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.repository.url import get_repository_key, parse_url
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import AnswerRefused, TokenRejected
-from gitops_ctl.git.forge.file_edits import parse_change
+from gitops_ctl.git.forge.file_edits import ProposedChange, parse_change
 from gitops_ctl.git.forge.messages import MessageInputs, format_manual_steps
 from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.proposal.branch_name import build_branch_name
-from gitops_ctl.git.proposal.dependencies import ProposalDependencies, judge_proposal, load_authorship, open_branch
+from gitops_ctl.git.proposal.dependencies import (
+    ProposalDependencies,
+    judge_proposal,
+    load_authorship,
+    load_change,
+    open_branch,
+)
 from gitops_ctl.git.proposal.executor import ProposalExecutor
 from gitops_ctl.git.proposal.model import EndReason, ProposalAction, ProposalDecision, ProposalRecord, RefreshPolicy
 from gitops_ctl.git.proposal.request import ProposalOutcome, ProposalRequest
@@ -150,7 +156,8 @@ class ProposalReconciler:
         try:
             manual_steps = format_manual_steps(parse_change(proposal.spec))
             source = self._get_source(proposal, proposal.spec.source_ref.name)
-            request = self._build_request(proposal, obj, ended=ended, source=source)
+            edits = await load_change(self._deps, proposal, is_ended=bool(ended))
+            request = self._build_request(proposal, obj, edits, ended=ended, source=source)
             before = await self._follow_repository(source, proposal, request=request, state=state)
             async with self._open_executor(source, proposal, request=request, before=before, state=state) as executor:
                 outcome = await executor.run()
@@ -332,7 +339,7 @@ class ProposalReconciler:
         return None
 
     def _build_request(
-        self, proposal: Proposal, obj: JsonObject, *, ended: EndReason, source: GitSource
+        self, proposal: Proposal, obj: JsonObject, edits: ProposedChange, *, ended: EndReason, source: GitSource
     ) -> ProposalRequest:
         spec = proposal.spec
         proposer = source.spec.proposer
@@ -340,7 +347,7 @@ class ProposalReconciler:
             subject=_get_subject(proposal),
             purpose=spec.reason,
             explanation=get_str(obj, "metadata", "annotations", ANNOTATION_WHY)[:MAX_WHY_LENGTH],
-            edits=parse_change(spec),
+            edits=edits,
             notes=(),
             branch="",
             base="",
@@ -481,12 +488,6 @@ class ProposalReconciler:
             return poll
         remaining = (from_rfc3339(proposal.spec.expires) - self._deps.clock.wall()).total_seconds()
         return min(poll, max(remaining, 0.0)) if remaining > 0 else poll
-
-
-def get_repository_key(url: str) -> str:
-    """Return a Git URL's host and path, without `.git` or a trailing slash, so that https and ssh URLs match."""
-    parsed = parse_url(url, allow_file=True)
-    return f"{parsed.host}{parsed.path.removesuffix('/').removesuffix('.git')}"
 
 
 def _get_subject(proposal: Proposal) -> ObjectId:

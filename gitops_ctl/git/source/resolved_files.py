@@ -24,11 +24,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.sandbox.child import start_child
+from gitops_ctl.git.forge.file_edits import Resolve
 from gitops_ctl.git.source.checks.child_limits import CHECK_VARIABLES, MEMORY_BYTES
 from gitops_ctl.git.source.model import GitSourceReason
 
 MAX_CACHE_BYTES: Final = 4 * 2**20
 _MAX_REPORT_BYTES: Final = 3 * MAX_CACHE_BYTES
+_MAX_RESOLVE_BYTES: Final = 64 * 2**20
 
 log = structlog.get_logger(__name__)
 
@@ -42,6 +44,8 @@ class StaleRequest:
 
     With `held_files`, it asks instead which commits had changed the data of those files before `commit` resolved it.
     `held_interfaces` are where the outages of that change have their causes.
+
+    With `plans_resolve`, it asks for the new content of the stale files.
     """
 
     repository: str
@@ -49,6 +53,7 @@ class StaleRequest:
     cache: str = ""
     held_files: tuple[str, ...] = ()
     held_interfaces: tuple[str, ...] = ()
+    plans_resolve: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,13 +61,14 @@ class StaleReport:
     """The result of a check for stale generated files: one message for each directory that has any.
 
     `cache` is opaque to the manager, which passes it to the next check. `configs` names the stale configurations.
-    `data_commits` answers a request with `held_files`.
+    `data_commits` answers a request with `held_files`, and `resolve` one with `plans_resolve`.
     """
 
     messages: tuple[str, ...]
     cache: str = ""
     configs: tuple[str, ...] = ()
     data_commits: tuple[str, ...] = ()
+    resolve: Resolve | None = None
 
 
 FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | None]]
@@ -77,16 +83,22 @@ class StaleSandbox:
     deadline_s: float = 300.0
     memory_bytes: int = MEMORY_BYTES
 
+    async def plan_resolve(self, repository: str, commit: str) -> Resolve | None:
+        """Return the change that makes the resolved files of a commit match its data, or None as for a check."""
+        report = await self.find_stale_files(StaleRequest(repository, commit, plans_resolve=True))
+        return report.resolve if report else None
+
     async def find_stale_files(self, request: StaleRequest) -> StaleReport | None:
         """Return the report, or None if the child failed or reached a limit."""
         limits = (str(int(self.deadline_s)), str(self.memory_bytes))
+        max_bytes = _MAX_RESOLVE_BYTES if request.plans_resolve else _MAX_REPORT_BYTES
         try:
             child = await start_child(
                 self.module, *limits, name="resolve", capture_stderr=False, variables=CHECK_VARIABLES
             )
             try:
                 message = msgspec.json.encode(request)
-                output = await child.run(message, timeout_s=self.deadline_s, max_bytes=_MAX_REPORT_BYTES)
+                output = await child.run(message, timeout_s=self.deadline_s, max_bytes=max_bytes)
             finally:
                 await child.close()
             return msgspec.json.decode(output.stdout, type=StaleReport)

@@ -80,7 +80,12 @@ class DemoForgeRepository(DemoRepository):
                 forge = {"provider": "gitea", "baseURL": self._forge_url, "project": self._project}
                 more: JsonObject = {
                     "forge": {**forge, "credentialsSecretRef": {"name": token}},
-                    "proposer": {"name": _PROPOSER, "email": f"{BOT}@{DOMAIN}", "signingKeySecretRef": {"name": key}},
+                    "proposer": {
+                        "name": _PROPOSER,
+                        "email": f"{BOT}@{DOMAIN}",
+                        "signingKeySecretRef": {"name": key},
+                        "completePullRequests": True,
+                    },
                 }
                 yield {**obj, "spec": {**get_object(obj, "spec"), **more}}
             else:

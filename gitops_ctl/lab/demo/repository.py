@@ -37,6 +37,7 @@ class Team:
         watch_rules: rules that let the manager watch additional kinds for drift.
         interval: polling interval of the GitSource.
         further_members: by role, the people who get it in addition to those of the example's trust policy.
+        allows_web_edits: the trust policy gets `merges.allowForgeCommits`.
     """
 
     namespace: str
@@ -46,6 +47,7 @@ class Team:
     watch_rules: Sequence[JsonObject] = ()
     interval: str = "5s"
     further_members: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    allows_web_edits: bool = False
 
 
 def build_apply_rule(group: str, *plurals: str, also: Sequence[str] = (), names: Sequence[str] = ()) -> JsonObject:
@@ -167,6 +169,10 @@ def _render_policy(git: DemoCheckout, team: Team, *, proposer_key: str, forge_ke
             text = text.replace(get_str(key, "ssh"), public_key)
     if forge_key:
         text = text.replace(get_str(get_objects(policy, "merges", "forgeKeys")[0], "ssh"), forge_key)
+    if team.allows_web_edits:
+        text = text.replace(
+            "\nmerges:\n", "\nmerges:\n  allowForgeCommits: true  # an edit in the forge's web editor\n"
+        )
     for role, newcomers in team.further_members.items():
         text = text.replace(f"\n  {role}: [", f"\n  {role}: [{', '.join(newcomers)}, ")
     return text

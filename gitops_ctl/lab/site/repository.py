@@ -54,6 +54,7 @@ def build_team(*, has_queues: bool) -> Team:
         rbac_rules=rules,
         watch_rules=topology.TEAM.watch_rules if has_queues else (),
         further_members=_ROLES,
+        allows_web_edits=True,
     )
 
 

@@ -458,11 +458,11 @@ def _render_config(directory: GiteaDirectory, *, static: Path, server: Mapping[s
 
 
 def _build_signing_section(directory: GiteaDirectory, key: str) -> dict[str, str]:
-    """Return the `repository.signing` settings of `app.ini`: `key` signs merges, and the bot's key is trusted.
+    """Return the `repository.signing` settings of `app.ini`: `key` signs merges and web edits, and the bot's key is trusted.
 
     With `key` "none", Gitea signs nothing.
     """
-    merges = {} if key == "none" else {"MERGES": "always", "INITIAL_COMMIT": "always"}
+    merges = {} if key == "none" else {"MERGES": "always", "INITIAL_COMMIT": "always", "CRUD_ACTIONS": "always"}
     return {
         "SIGNING_KEY": key,
         "SIGNING_FORMAT": "ssh",

@@ -10,6 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.projects.resolve import plan_update
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import is_in_repository
@@ -33,10 +34,17 @@ class UnresolvedChange:
 
 @dataclass(slots=True)
 class DueFiles:
-    """What resolving a commit would write, by path, and the files that it reads. None removes a file."""
+    """What resolving a commit would write, by path, and the files that it reads. None removes a file.
+
+    Attributes:
+        resolved: the resolved files that the commit has.
+        errors: with any, `contents` must not be written.
+    """
 
     contents: dict[str, bytes | None] = field(default_factory=dict)
     inputs: set[str] = field(default_factory=set)
+    resolved: set[str] = field(default_factory=set)
+    errors: list[Diagnostic] = field(default_factory=list)
 
 
 def find_unresolved_changes(
@@ -86,8 +94,9 @@ def plan_commit(store: ObjectStore, known: ResolveCache, commit: str) -> DueFile
 
         updates += plan_controller_updates(tree.files, resolved.controllers)
 
-    due = DueFiles()
+    due = DueFiles(resolved={document.file for document in resolved.controllers}.union(*resolved.devices.values()))
     for update in updates:
+        due.errors += (problem for problem in update.problems if problem.is_error)
         due.inputs.update(update.project.input_files)
         due.contents |= {**update.plan.created, **update.plan.changed, **dict.fromkeys(update.plan.removed)}
         if update.project.has_errors:  # whoever corrects it carries along the rest of that commit

@@ -5,7 +5,7 @@
 
 * The remote branch must have the expected value at the time of the push, or nothing is sent.
 
-* The commit's only parent is the fetched base, and it changes only the listed files. On a branch without a base, it
+* The commit's first parent is the fetched base, and it changes only the listed files. On a branch without a base, it
   holds only those files, and it descends from what the remote has.
 """
 
@@ -55,6 +55,7 @@ class PushRequest:
         expected: the required value of the remote branch; None if it must not exist.
         base: the parent of the pushed commit; None for a branch that shares no history with `remote.ref`.
         files: the only paths that the commit may change.
+        merged: the second parent, if the commit is a merge.
     """
 
     remote: FetchRequest
@@ -62,6 +63,7 @@ class PushRequest:
     expected: str | None
     base: str | None
     files: tuple[str, ...]
+    merged: str = ""
 
     @property
     def commit(self) -> str:
@@ -88,6 +90,7 @@ class PushRequest:
             "expected": self.expected,
             "base": self.base,
             "files": list(self.files),
+            "merged": self.merged,
         }
 
     @classmethod
@@ -99,6 +102,7 @@ class PushRequest:
             expected=get_str(obj, "expected") or None,
             base=None if obj["base"] is None else get_str(obj, "base"),
             files=tuple(path for path in get_list(obj, "files") if isinstance(path, str)),
+            merged=get_str(obj, "merged"),
         )
 
 

@@ -95,8 +95,9 @@ def push(request: PushRequest) -> JsonObject:
     route = GitServerRoute(request.remote)
     remote = repository.remotes.create_anonymous(route.url)
     callbacks = _PushCallbacks(request)
-    # Force the update so that a proposal branch can be rebuilt. The lease guards it.
-    specs = [f"+{request.refspec}" if request.expected else request.refspec]
+    # Only the rebuild of a proposal branch is forced, and the lease guards it.
+    is_rebuild = request.expected not in (None, request.base)
+    specs = [f"+{request.refspec}" if is_rebuild else request.refspec]
     try:
         remote.push(specs, callbacks=callbacks, proxy=route.proxy_url)
     except _LeaseMismatch as stop:
@@ -113,19 +114,19 @@ def push(request: PushRequest) -> JsonObject:
 def _require_announced_change(request: PushRequest) -> None:
     """Raise InternalError unless the commit is exactly the change that the request describes.
 
-    Its only parent must be `request.base`. Without a base, it must descend from the remote branch, if that exists. It
-    must change at least one file, and only those in `request.files`.
+    Its only parents must be `request.base` and, if set, `request.merged`. Without a base, it must descend from the
+    remote branch, if that exists. It must change only files in `request.files`, and at least one unless it is a merge.
     """
     with ObjectStore.open(request.remote.repository) as store:
         commit = store.commit(request.commit)
         if request.base is None:
             if request.expected and not is_ancestor(store, request.expected, request.commit):
                 raise InternalError(f"{request.commit} does not descend from {request.expected}")
-        elif commit.parents != (request.base,):
+        elif commit.parents != tuple(filter(None, (request.base, request.merged))):
             raise InternalError(f"{request.commit} does not have {request.base} as its only parent")
         base_tree = None if request.base is None else store.links(request.base).tree
         changed = {change.path for change in diff_trees(store, base_tree, commit.tree)}
-        if not changed or not changed <= set(request.files):
+        if not (changed or request.merged) or not changed <= set(request.files):
             raise InternalError(
                 f"{request.commit} changes {format_list(sorted(changed - set(request.files))) or 'nothing'}"
             )

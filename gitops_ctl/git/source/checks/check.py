@@ -18,7 +18,6 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 import pygit2
-from pygit2.enums import MergeFlag
 
 from gitops_ctl.api.names import ICHOR_GROUP
 from gitops_ctl.core.codes import ErrorCode
@@ -42,6 +41,7 @@ from gitops_ctl.documents.rules.references import ReferenceNode, collect_referen
 from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
+from gitops_ctl.git.source.checks.completion_plan import decide_completion, merge_pull
 from gitops_ctl.git.source.checks.consent_offer import build_offer
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
 from gitops_ctl.git.source.checks.ignores import narrow_ignores
@@ -184,8 +184,9 @@ class _PullCheck:
             due = (*compared.due, *list_due(change, plans))
             report = replace(report, consents=build_offer(store, request.head, due))
 
+        completion = decide_completion(trial, incoming, conflicts=merged.conflicts, diagnostics=diagnostics)
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
-        report = replace(report, findings=findings, errors=errors, warnings=warnings)
+        report = replace(report, findings=findings, errors=errors, warnings=warnings, completion=completion)
         return self._add_trust(report, incoming, trial, changed)
 
     def _build_change(
@@ -235,7 +236,9 @@ class _PullCheck:
         changes = classify_changes(documents, changed, policy_path=request.policy_path, policy=policy)
         effects = trial.describe_policy_effects() if report.trusted and not report.conflicts else []
         forecast = None
-        if policy.merges is not None and (policy.merges.allow_squash or incoming.adopted == incoming.commits > 0):
+        if policy.merges is not None and (
+            policy.merges.allow_squash or incoming.adopted == incoming.commits - len(incoming.completing) > 0
+        ):
             merges = policy.merges
             needed = max(1, merges.require_reviews)
             forecast = ReviewForecast(merges.allow_squash, needed, merges.reviewer_roles, trial.inspection.authors)
@@ -261,17 +264,11 @@ class _PullCheck:
         request = self._check_request
         for _ in walk_tree(store, store.links(request.head).tree, limits=self._limits):
             pass  # enforce the limits here, because libgit2's merge has none
-        bases = find_merge_bases(store, request.base, request.head)
-        if len(bases) == 1:
-            # libgit2 would find the base using the `shallow` file, which also lists commits whose parents arrived
-            # later.
-            ancestor, theirs = (store.links(commit).tree for commit in (bases[0], request.head))
-            index = store.repository.merge_trees(ancestor, base_tree, theirs, flags=MergeFlag(0))
-        else:
-            index = store.repository.merge_commits(request.base, request.head, flags=MergeFlag(0))
+        index = merge_pull(store, request.base, request.head)
         if index.conflicts is None:
             return _MergePreview(base_tree, str(index.write_tree(store.repository)), ())
         paths = dict.fromkeys(_list_conflict_paths(index.conflicts))
+        bases = find_merge_bases(store, request.base, request.head)
         before = store.links(bases[0]).tree if bases else base_tree
         return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
 

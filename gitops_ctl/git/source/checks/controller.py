@@ -8,20 +8,24 @@ never delays fetching or verification.
 """
 
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
 from gitops_ctl.api.gitops.kinds import GitSource, Sync
 from gitops_ctl.api.view import view_as
-from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.repository.remote.push import GitPusher
 from gitops_ctl.core.repository.remote.transport import GitTransport
+from gitops_ctl.core.repository.url import get_repository_key
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
-from gitops_ctl.git.source.checks.merge_methods import read_methods
+from gitops_ctl.git.source.checks.completer import PullCompleter
+from gitops_ctl.git.source.checks.merge_methods import is_check_required, read_methods
 from gitops_ctl.git.source.checks.publisher import ChecksDependencies, ChecksIntervals, PullChecker
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.checks.watcher import ForgeWatcher
@@ -46,6 +50,7 @@ class ChecksOptions:
         adapter: the adapter factory; by default it uses `http`.
         deliveries: tells whether a commit is delivered. With None, only the Syncs count.
         find_stale_files: compares the resolved files of an overtaken commit with its data.
+        pusher: pushes the resolved files of a pull request. With None, no pull request is completed.
         on_push: is told of a GitSource whose branch may have moved.
         on_pulls: is told of the pull requests of a GitSource that have had activity.
     """
@@ -57,6 +62,7 @@ class ChecksOptions:
     intervals: ChecksIntervals | None = None
     deliveries: DeliveryJudge | None = None
     find_stale_files: FindStaleFiles | None = None
+    pusher: GitPusher | None = None
     on_push: Callable[[NamespacedName], None] = lambda _source: None
     on_pulls: Callable[[NamespacedName, frozenset[int]], None] = lambda _source, _numbers: None
 
@@ -109,6 +115,7 @@ class ChecksController(ManagedController):
             read_methods=partial(read_methods, client=client, http=http, apps=apps),
             find_stale_files=self._options.find_stale_files,
             checker=check,
+            completer=self._build_completer(client, check, http, apps),
             intervals=self._options.intervals or ChecksIntervals(),
             allow_file=self._options.allow_file,
         )
@@ -125,6 +132,33 @@ class ChecksController(ManagedController):
         builder.shares(self._syncs, self._on_sync_change, on_error=self._enqueue_all)
         super().__init__(builder.build(self.reconciler.reconcile))
         shared.revisions.subscribe(self._enqueue)
+
+    def _build_completer(
+        self, client: KubeClient, checker: PullChecker, http: HttpClient, apps: GithubAppTokens
+    ) -> PullCompleter | None:
+        if self._options.pusher is None:
+            return None
+        return PullCompleter(
+            client=client,
+            git=self._options.pusher,
+            clock=client.clock,
+            require_leader=self._options.require_leader,
+            run_check=checker.check,
+            is_check_required=partial(is_check_required, client=client, http=http, apps=apps),
+            list_followed=self._list_followed,
+            apps=apps,
+        )
+
+    def _list_followed(self, source: GitSource) -> set[str]:
+        """Return the branches that any GitSource follows in the repository of this one."""
+        repository = get_repository_key(source.spec.url)
+        branches = set()
+        for _, obj in self._sources.cache.items():
+            spec = view_as(GitSource, obj).spec
+            with suppress(Refused):  # a source with an invalid URL follows nothing
+                if get_repository_key(spec.url) == repository:
+                    branches.add(spec.ref.branch or "")
+        return branches
 
     def _list_syncs(self, source: NamespacedName) -> Iterable[JsonObject]:
         if not self._syncs.usable:

@@ -13,6 +13,7 @@ from typing import Final
 from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.git.forge.messages import format_code, format_code_block, format_plain
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.completion import format_completion
 from gitops_ctl.git.source.checks.consent_offer import format_offer
 from gitops_ctl.git.source.checks.model import (
     ApprovalRequirement,
@@ -125,6 +126,7 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
             f"{format_code(base_branch)}: {pluralize(report.errors, 'error')}, "
             f"{pluralize(report.warnings, 'warning')}."
         ),
+        *format_completion(report.completion),
         *_format_failed_read(report),
         *_format_network(report),
         *_format_recovery(report, command=recover_command),

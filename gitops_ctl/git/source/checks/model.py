@@ -14,6 +14,7 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, InternalError
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.completion import Completion
 from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.checks.previews import DeviceChanges, NetworkImpact, PullPlan
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
@@ -46,6 +47,7 @@ class PullCheckRequest:
         programs, remotes: the manager's renderers by name, and its directory of remote inputs.
         budget: the descriptor of a socket to the manager's memory budget for renders.
         live_state: the cluster's objects that an earlier run has asked for, as JSON; empty if unread.
+        completes: the manager pushes the resolved files that the pull request lacks.
     """
 
     repository: str
@@ -71,6 +73,7 @@ class PullCheckRequest:
     remotes: str = ""
     budget: int | None = None
     live_state: str = ""
+    completes: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,6 +206,7 @@ class PullReport:
         wanted_objects: the kind, namespace and name of each object that the plans read. No name asks for all.
         only_stops: the pull request does nothing but pause or cancel.
         failed_read: set by the manager if the report was made without the live state that it asks for.
+        completion: what the manager does, or has done, about missing resolved files.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -244,6 +248,7 @@ class PullReport:
     wanted_objects: tuple[tuple[str, str, str], ...] = ()
     only_stops: bool = False
     failed_read: FailedRead | None = None
+    completion: Completion | None = None
 
 
 def keep_offered_methods(report: PullReport, offered: Collection[str]) -> PullReport:

@@ -3,7 +3,8 @@
 * The 50 most recently updated pull requests are checked, again when one of the `CheckInputs` changes.
 * A result that is out of date becomes `pending` before any new check starts.
 * The comment is created once and updated at most once a minute, unless the head is new or it contradicts the status.
-  Proposals get only the status, unless the cluster could not be read.
+  Proposals get only the status, unless they have a preview or the cluster could not be read.
+* A pull request that lacks its resolved files gets them pushed, if the GitSource asks for that (see `completer`).
 * A failure that the head causes is reported as a diagnostic. Other failures are retried with backoff.
 * A missing permission is reported once per repository and does not stop other work.
 """
@@ -37,6 +38,8 @@ from gitops_ctl.git.forge.merge_queue import list_queue_statuses
 from gitops_ctl.git.forge.model import ForgeBranch, ForgeRepository, PullRequest, StatusState
 from gitops_ctl.git.forge.project import require_in_project
 from gitops_ctl.git.forge.registry import AdapterFactory
+from gitops_ctl.git.source.checks.completer import CheckedPull, PullCompleter
+from gitops_ctl.git.source.checks.completion import Completion, Obstacle
 from gitops_ctl.git.source.checks.fetch_head import HeadRequest, fetch_head
 from gitops_ctl.git.source.checks.merge_methods import ReadMethods
 from gitops_ctl.git.source.checks.messages import CONTEXT, MARKER, WORST_FIRST, build_check_status, format_comment
@@ -63,6 +66,9 @@ _POLL_S_PER_PULL: Final = 5.0
 _QUIET: Final = timedelta(minutes=2)
 _CHECKING: Final[tuple[StatusState, str]] = ("pending", "checking with the current base and reviews")
 _UNVERIFIED: Final[tuple[StatusState, str]] = ("pending", "waiting until the tip of the base branch is accepted")
+_COMPLETED: Final[tuple[StatusState, str]] = ("pending", "the resolved files were pushed on top of this commit")
+_FORGE_OBSTACLES: Final = (Obstacle.UNPROTECTED, Obstacle.PUSH_FAILED)
+"""These can end without a new commit or review."""
 _HEAD_ERROR_CODES: Final = frozenset(
     {ErrorCode.FETCH_TOO_LARGE, ErrorCode.MALFORMED_OBJECT, ErrorCode.OBJECT_TOO_LARGE, ErrorCode.TREE_LIMIT}
 )
@@ -109,6 +115,7 @@ class ChecksDependencies:
     apps: GithubAppTokens | None = None
     read_methods: ReadMethods | None = None
     find_stale_files: FindStaleFiles | None = None
+    completer: PullCompleter | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -342,18 +349,21 @@ class PullRequestPublisher:
             self._postpone(pr, pull, report.unready)
             return
 
-        pull.status = build_check_status(report)
+        # After a push, the report is about the new head. That gets its status once the forge lists it.
+        completion = report.completion or Completion()
+        head = completion.commit or pr.head.sha
+        pull.status = build_check_status(report) if head == pr.head.sha else _COMPLETED
         pull.counts_reviews = report.by_forge
         if report.failed_read:
             self._schedule_retry(pull, cap_s=_MAX_REREAD_S)
+        elif completion.obstacle in _FORGE_OBSTACLES:
+            self._schedule_retry(pull, cap_s=_MAX_RETRY_S)
         else:
             pull.failures = 0
             # Keys expire, and the state of the devices changes.
             pull.check_due_s = self._now_s() + self._deps.intervals.recheck_s
-        if not is_own_proposal(pr) or report.failed_read or pull.comment:
-            text = format_comment(
-                report, head=pr.head.sha, base_branch=pr.base.branch, recover_command=self._recover_command
-            )
+        if not is_own_proposal(pr) or report.failed_read or report.device_changes or pull.comment:
+            text = format_comment(report, head=head, base_branch=pr.base.branch, recover_command=self._recover_command)
             pull.set_comment(text, pull.status[0])
 
     def _postpone(self, pr: PullRequest, pull: TrackedPull, message: str) -> None:
@@ -437,6 +447,18 @@ class PullRequestPublisher:
         async with fetch_head(head, git=self._deps.git, clones=self._deps.clones) as repository:
             request = self._build_check_request(pr, reviews, repository=str(repository))
             report = await self._deps.checker.check(request)
+            if self._deps.completer is not None:
+                checked = CheckedPull(
+                    source=self._source,
+                    adapter=self._adapter,
+                    pr=pr,
+                    request=request,
+                    remote=self._request,
+                    check=self._writer.context,
+                    methods=inputs.methods,
+                    default_branch=self._project.default_branch,
+                )
+                report = await self._deps.completer.complete(checked, report)
         return keep_offered_methods(report, inputs.methods)
 
     def _build_check_request(
@@ -468,6 +490,7 @@ class PullRequestPublisher:
             number=pr.number,
             pull_reviews=reviews,
             rejected_tip=self._rejected_tip,
+            completes=bool(spec.proposer and spec.proposer.complete_pull_requests) and not is_own_proposal(pr),
         )
 
     async def _build_fetch_request(self) -> FetchRequest:

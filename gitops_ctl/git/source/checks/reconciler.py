@@ -32,6 +32,7 @@ from gitops_ctl.git.source.checks.publisher import (
     withdraw_results,
 )
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
+from gitops_ctl.git.source.checks.stale_proposal import StaleProposer
 from gitops_ctl.git.source.checks.watcher import ForgeWatcher, WatchedBranch
 from gitops_ctl.git.source.delivery import DeliveryJudge
 from gitops_ctl.git.source.status import format_error
@@ -53,6 +54,7 @@ class _ChecksState:
 
     inputs: tuple[object, ...]
     """The UID and spec fields that checks depend on. The state is discarded when they change."""
+    proposer: StaleProposer
     published: PublishedState = field(default_factory=PublishedState)
     verdict: CommitStatus | None = None
     verdict_due_s: float = 0.0
@@ -107,6 +109,7 @@ class ChecksReconciler:
         state = self._get_state(key, source)
         self._notice_new_base(key, source, state.published)
         state.published.apply_noticed()
+        await state.proposer.reconcile(source)
         verdict = build_commit_status(obj, self._syncs(key))
         if state.merged is not None:
             verdict = await state.merged.assess(source, verdict)
@@ -161,11 +164,11 @@ class ChecksReconciler:
 
     def _get_state(self, key: NamespacedName, source: GitSource) -> _ChecksState:
         spec = source.spec
-        inputs = (source.metadata.uid, spec.url, spec.ref, spec.trust, spec.forge, spec.limits)
+        inputs = (source.metadata.uid, spec.url, spec.ref, spec.trust, spec.forge, spec.proposer, spec.limits)
         state = self._states.get(key)
         if state is None or state.inputs != inputs:
             self._stop_watch(key)
-            state = self._states[key] = _ChecksState(inputs)
+            state = self._states[key] = _ChecksState(inputs, StaleProposer(self._deps.client))
             if self._deliveries is not None:
                 state.merged = MergedCommits(key, self._deliveries, self.get_stale_commits(key))
         return state

@@ -25,6 +25,7 @@ from gitops_ctl.trust.recovery.history import add_recovery, follow_recoveries
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.adoption import is_adoptable
 from gitops_ctl.trust.verify.commit import CommitVerifier
+from gitops_ctl.trust.verify.completion import is_marked
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.signers import VerificationTimes, verify_signer
 
@@ -38,13 +39,18 @@ class IncomingCommits:
 
     Attributes:
         allowed: the people whose commits a rule accepts, by (rule, verb).
-        signed: every commit is signed by a person in the policy.
+        signed: every commit is signed by a person in the policy, completes such commits, or is a clean branch update.
+            If the controller completes web edits, they count too.
+        completing: the completing commits.
+        forge_edits: the number of commits that the forge signed, without merges.
         recovered_by: the person who signed the recovery that they start with, if they do.
     """
 
     commits: int = 0
     proposed: int = 0
     adopted: int = 0
+    forge_edits: int = 0
+    completing: list[str] = field(default_factory=list)
     signed: bool = True
     recovered_by: str = ""
     refused_count: int = 0
@@ -76,7 +82,9 @@ def verify_incoming(trial: TrialMerge) -> IncomingCommits:
     incoming = IncomingCommits(commits=len(step.merged), recovered_by=person)
     for commit in step.merged[:MAX_VERIFIED]:
         _verify_commit(store, commit, verifier=verifier, step=step, policy=policy, incoming=incoming)
-    incoming.signed = incoming.signed and len(step.merged) <= MAX_VERIFIED
+    completes_web_edits = trial.request.completes and policy.merges is not None and policy.merges.allow_forge_commits
+    if len(step.merged) > MAX_VERIFIED or (incoming.forge_edits and not completes_web_edits):
+        incoming.signed = False
     return incoming
 
 
@@ -103,7 +111,12 @@ def _verify_commit(
     is_merge = len(store.links(commit).parents) > 1
     # The forge's button "Update branch" adds nothing of its own, unless the verifier rejects it below.
     is_update = owner is OwnerKind.FORGE and is_merge
-    incoming.signed = incoming.signed and (owner is OwnerKind.PERSON or is_update)
+    if owner is OwnerKind.PROPOSER and is_marked(store.commit(commit)):
+        incoming.completing.append(commit)  # the verdict on the merge judges it, with its approvers
+        return
+    incoming.signed = incoming.signed and owner in (OwnerKind.PERSON, OwnerKind.FORGE)
+    if owner is OwnerKind.FORGE and not is_merge:
+        incoming.forge_edits += 1
     if owner is OwnerKind.PROPOSER:
         # The merger becomes the principal, and there is no merger yet.
         incoming.proposed += 1

@@ -28,6 +28,7 @@ from gitops_ctl.git.forge.model import (
     PullReview,
 )
 from gitops_ctl.git.source.checks.check import check_pull
+from gitops_ctl.git.source.checks.completer import PullCompleter
 from gitops_ctl.git.source.checks.model import PullCheckRequest, PullReport
 from gitops_ctl.git.source.checks.publisher import ChecksDependencies, ChecksIntervals, PullChecker
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
@@ -202,11 +203,15 @@ class ChecksHarness:
             require_leader=lambda: None,
             adapter=lambda _source, _token, _ca: cast("ForgeAdapter", self.forge),
             checker=self.check,
+            completer=self.build_completer(),
             read_methods=self.forge.read_methods,
             intervals=self.pace,
             allow_file=True,
         )
         self.teller = ChecksReconciler(ports, lookup=lambda _key: self.tree, syncs=lambda _key: self.syncs)
+
+    def build_completer(self) -> PullCompleter | None:
+        return None
 
     async def accept(self, commit: str, **status: Any) -> None:
         """The source has fetched and accepted a commit of main."""

@@ -11,9 +11,9 @@ from typing import Any
 import pygit2
 import pytest
 
+from gitops_ctl.core.repository.url import get_repository_key
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.git.forge.errors import ForbiddenOrMissing, RateLimited, TokenRejected
-from gitops_ctl.git.proposal.reconciler import get_repository_key
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from tests.doubles.apiserver import ApiServer, FakeApiServer
