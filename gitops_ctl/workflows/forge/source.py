@@ -12,7 +12,7 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, MANAGER_ACCOUNT
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.git.forge.credentials import TOKEN_USER
 from gitops_ctl.jobs.repository import is_following
 from gitops_ctl.kube.client import KubeClient
@@ -50,6 +50,13 @@ class SourceUpdate:
         """The name of the token's Secret. It differs by forge, so that a move never sends a token to the former one."""
         return f"{self.source.metadata.name}-forge-{sha256(self.access.address.api_url.encode()).hexdigest()[:6]}"
 
+    @property
+    def _turns_completion_on(self) -> bool:
+        """True unless the GitSource has decided already, or verifies no commits, or gets no proposer."""
+        current = self.source.spec.proposer
+        is_undecided = current.complete_pull_requests is None if current else self.proposer is not None
+        return is_undecided and self.source.spec.trust is not None
+
     def describe(self) -> Iterator[str]:
         """Yield a phrase for each change, to show the user."""
         if not self.access.is_stored:
@@ -62,6 +69,8 @@ class SourceUpdate:
         if self.proposer and (current is None or current.email != self.proposer.email):
             again = "; each open pull request of its own gets a new commit, and needs a new approval" if current else ""
             yield f"have the controller commit with the address {self.proposer.email}{again}"
+        if self._turns_completion_on:
+            yield "have the controller add the resolved files to a pull request that changes only the data"
         if self.url != self.source.spec.url:
             yield f"have the controller follow {self.url} in place of {self.source.spec.url}, with the same trust root"
 
@@ -148,6 +157,8 @@ class SourceUpdate:
             spec["proposer"] = {"name": PROPOSER, "email": self.proposer.email, "signingKeySecretRef": key}
         elif self.proposer:
             spec["proposer"] = {"email": self.proposer.email}
+        if self._turns_completion_on:
+            spec["proposer"] = {**get_object(spec, "proposer"), "completePullRequests": True}
         return spec
 
 
