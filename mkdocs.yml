@@ -84,6 +84,7 @@ nav:
       - reference/rack-lists.md
   - A team:
       - howto/review.md
+      - howto/complete.md
       - howto/review-without-forge.md
       - howto/trust.md
       - howto/consents.md

@@ -232,8 +232,8 @@ def cli(no_color: bool, render_plugins: str | None) -> None:
       gitops-ctl follow                 # watch it reach each switch
 
     \b
-    Once a forge is connected and `gitops-ctl nac resolve --staged` is your
-    pre-commit hook, a change needs only Git, the forge and kubectl.
+    After `gitops-ctl forge connect`, a team needs only Git and the forge:
+    edit data/, open a pull request, and have a colleague approve it.
     To practice that without hardware:
       gitops-ctl lab site  # a forge, the controller and simulated switches
     """  # noqa: D301 - click needs the backspace character

@@ -13,7 +13,7 @@ from tests.support.git.forge.pull_team import PullTeam, wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(1200)]
 
 SECTIONS = re.split(r"(?m)^## ", (ROOT / "docs/tutorial-kubectl.md").read_text())
-BLOCK = re.compile(r"```(diff|console)\n(.*?)```", re.DOTALL)
+BLOCK = re.compile(r"```(diff|console)\n(.*?)```|approves\. Merge it|approved, and merge it", re.DOTALL)
 
 
 class Reader:
@@ -28,6 +28,9 @@ class Reader:
     def follow(self, number):
         section = SECTIONS[number]
         for block in BLOCK.finditer(section):
+            if block[1] is None:
+                self.merge()
+                continue
             if block[1] == "diff":
                 self.edit(re.findall(r"`((?:data|clusters)/\S+\.yaml)`", section[: block.start()])[-1], block[2])
                 continue
@@ -50,19 +53,26 @@ class Reader:
         if line.startswith("export KUBECONFIG=~/"):
             self.user.terminal.environment["KUBECONFIG"] = str(self.user.home / line.partition("~/")[2])
             return
-        self.printed = self.user.enter(
-            re.sub(r"--timeout=\d+m", "--timeout=2m", line.replace("my-login", self.user.login))
-        )
-        if line == "git push -u origin printers":
-            self.merge("printers")
+        line = line.replace("my-login", self.user.login).replace("their-login", self.team.peer.login)
+        line = line.replace("~/colleague.pub", str(self.team.peer.public_key))
+        self.printed = self.user.enter(re.sub(r"--timeout=\d+m", "--timeout=2m", line))
+        if line.startswith("gitops-ctl forge connect"):
+            self.team.protect_branch(enable_push=True)
         if line.startswith("git push"):
             self.request_fetch()
 
-    def merge(self, branch):
+    def merge(self):
+        """Open the pull request of the current branch. On `main`, the controller opens one."""
         team = self.team
-        number = team.call(self.user, "POST", "/pulls", {"head": branch, "base": "main", "title": branch})["number"]
-        self.request_fetch()
-        wait_for(lambda: "printers" in str(team.call(self.user, "GET", f"/issues/{number}/comments")), True)
+        branch = self.user.enter("git branch --show-current").strip()
+        if branch != "main":
+            team.call(self.user, "POST", "/pulls", {"head": branch, "base": "main", "title": branch})
+        wait_for(lambda: len(team.call(self.user, "GET", "/pulls?state=open")), 1)
+        number = team.call(self.user, "GET", "/pulls?state=open")[0]["number"]
+
+        wait_for(lambda: "Device configuration" in str(team.call(self.user, "GET", f"/issues/{number}/comments")), True)
+        wait_for(lambda: team.get_head(number) != self.user.enter("git rev-parse HEAD").strip(), True)
+        team.approve(team.peer, number)
         team.merge(self.user, number)
 
     def request_fetch(self):

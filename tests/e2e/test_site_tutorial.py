@@ -79,13 +79,18 @@ class Reader:
             "APPROVER": ":".join(approver),
         }
 
-    def open_pull(self):
+    def open_pull(self, branch="printers"):
         # Gitea learns of a new branch a moment after the push.
         def try_to_open():
-            self.pull = json.loads(self.call_forge(OPEN)).get("number")
+            self.pull = json.loads(self.call_forge(OPEN.replace("printers", branch))).get("number")
             return bool(self.pull)
 
         wait_for(try_to_open, True)
+        pushed = self.terminal.enter("git rev-parse HEAD").strip()
+        wait_for(lambda: self.read_forge(f"pulls/{self.pull}")["head"]["sha"] != pushed, True)
+
+    def read_forge(self, path):
+        return json.loads(self.terminal.enter(f"""{FORGE.replace("curl", "curl -G")}; forge "$AUTHOR" {path} ''"""))
 
     def call_forge(self, line):
         return self.terminal.enter(f"{FORGE}; {line.replace('pulls/1/', f'pulls/{self.pull}/')}")

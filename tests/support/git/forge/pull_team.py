@@ -125,12 +125,12 @@ class PullTeam:
         settings = {setting: method in methods for method, setting in _METHOD_SETTINGS.items()}
         self.call(self.lead, "PATCH", "", {"has_pull_requests": True, "default_merge_style": methods[0], **settings})
 
-    def protect_branch(self) -> None:
+    def protect_branch(self, **settings: object) -> None:
         """Allow only merge commits, each with an approval and a green check."""
         self.offer_methods("merge")
         approvals = {"required_approvals": 1, "dismiss_stale_approvals": True}
         checks = {"enable_status_check": True, "status_check_contexts": ["gitops-ctl/check"]}
-        self.call(self.lead, "POST", "/branch_protections", {"rule_name": "main", **approvals, **checks})
+        self.call(self.lead, "POST", "/branch_protections", {"rule_name": "main", **approvals, **checks, **settings})
 
     def call(self, member: Member, method: str, path: str, body: object = None) -> Any:
         response = self.repo.api(method, path, body, user=member.login)

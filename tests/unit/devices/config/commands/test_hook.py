@@ -15,7 +15,7 @@ from gitops_ctl.workflows.projects.stale import find_stale_in_commit
 from tests.support.cli.installed import ROOT
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP
 
-TAUGHT = re.search(r"printf '#!/bin/sh\\n(.*)\\n' >", (ROOT / "docs/tutorial-kubectl.md").read_text())[1]
+TAUGHT = re.search(r"printf '#!/bin/sh\\n(.*)\\n' >", (ROOT / "docs/howto/configure-devices.md").read_text())[1]
 DRAFT = {"nac/data/draft.yaml": "iosxe: {devices: [{name: sw2, configuration: {system: {hostname: tonight}}}]}"}
 PASSWORD = {"nac/data/new.yaml": "iosxe: {devices: [{name: sw3, configuration: {system: {enable_password: tulip}}}]}"}
 
