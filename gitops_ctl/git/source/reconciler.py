@@ -512,9 +512,11 @@ class GitSourceReconciler:
 
         self._deps.require_leader()
         delivered = None
+        commits = source.status.commits
         if self._deps.get_delivery is not None:
             judged = self._deps.get_delivery(NamespacedName.from_object(obj))
             delivered = select_condition(snapshot, source.status, judged)
+            commits = judged.commits if judged else commits
         status = build_status(
             snapshot,
             previous=get_object(obj, "status"),
@@ -522,6 +524,7 @@ class GitSourceReconciler:
             interval_s=to_seconds(source.spec.interval),
             now=self._deps.clock.wall(),
             delivered=delivered,
+            commits=commits,
         )
 
         deps = self._deps
