@@ -1,4 +1,4 @@
-"""Give the plans of racks and rollouts what they read besides their own objects. This runs in the check's child process."""
+"""Give the plans of devices, racks and rollouts what they read besides their own objects. This runs in the check's child."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -40,6 +40,11 @@ class JobInputs:
             if new and get_object(old, "spec", "plan") != get_object(new, "spec", "plan"):
                 yield resources.DEVICE.gvk.kind, name.namespace or change.namespace, ""
 
+        if change.list_names(resources.DEVICE.gvk.group_kind):
+            from gitops_ctl.app.checks.inventory import list_wanted_inventory  # noqa: PLC0415
+
+            yield from list_wanted_inventory(change)
+
         documents = [name for kind in _SCHEDULING_DOCUMENTS for name in change.list_names(kind.gvk.group_kind)]
         if not documents:
             return
@@ -54,6 +59,10 @@ class JobInputs:
             from gitops_ctl.devices.upgrades.explain.commit_plan import FLEET, ObservedFleet  # noqa: PLC0415
 
             yield FLEET, ObservedFleet(state.policy_name, state.fleet_policy, state.fleet)
+        if change.list_names(resources.DEVICE.gvk.group_kind):
+            from gitops_ctl.app.checks.inventory import LiveInventory, plan_inventory  # noqa: PLC0415
+
+            yield from plan_inventory(change, msgspec.json.decode(live_state, type=LiveInventory))
         if state.scheduling:
             yield self._forecast_scheduling(change, state)
 

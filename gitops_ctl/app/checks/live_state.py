@@ -5,7 +5,7 @@ for racks and queues, which needs all Nodes and queues. It is only for a source 
 """
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import product
@@ -19,7 +19,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, Refused
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import fetch_paced_fleet
@@ -78,6 +78,8 @@ class LiveState:
         objects: those that the plan of another job reads.
         policy_name, fleet_policy: the manager's fleet policy, for the plan of a new rollout, and it if it exists.
         fleet: the devices of that rollout's namespace; None if some of them are another source's.
+        inventory, rollouts: the CiscoDevices that are moved or retired, and the rollouts of their namespaces.
+        secrets: by `namespace/name`, whether a Secret that a device starts to use exists, as far as that is known.
         scheduling: by plural, the objects that the forecast for racks and queues reads.
     """
 
@@ -89,6 +91,9 @@ class LiveState:
     policy_name: NamespacedName | None = None
     fleet_policy: list[msgspec.Raw] = field(default_factory=list)
     fleet: list[msgspec.Raw] | None = None
+    inventory: list[msgspec.Raw] = field(default_factory=list)
+    rollouts: list[msgspec.Raw] = field(default_factory=list)
+    secrets: dict[str, bool] = field(default_factory=dict)
     scheduling: dict[str, list[msgspec.Raw]] = field(default_factory=dict)
     samples: dict[str, dict[str, DeviceSample]] = field(default_factory=dict)
     statuses: dict[str, dict[str, SwitchStatus]] = field(default_factory=dict)
@@ -110,9 +115,10 @@ class LiveStateReader:
         """Read the `wanted` and the `wanted_objects` of a report."""
         for (kind, namespace), names in _group_objects(objects).items():
             self._state.objects += await self._list(kind, namespace, () if "" in names else names)
-        fleets = _select_namespaces({namespace for kind, namespace, _ in objects if kind == DEVICE.gvk.kind})
-        if fleets and places.fleet_policy:
-            await self._read_fleet(fleets, places.fleet_policy)
+        if places.fleet_policy:
+            await self._read_inventory(_group_names(objects, DEVICE), places.fleet_policy)
+            for namespace, names in _group_names(objects, resources.SECRET).items():
+                await self._read_secret_names(namespace, names)
         if places.snapshots and await self._may_change_scheduling(objects, places.snapshots):
             await self._read_scheduling(places.snapshots)
         for namespace in _select_namespaces({namespace for namespace, _, _ in devices}):
@@ -121,7 +127,37 @@ class LiveStateReader:
         await self._read_devices([item for item in devices if all(map(_is_name, item))], places.fleet_policy)
         return self._state
 
-    async def _read_fleet(self, namespaces: Sequence[str], policy: NamespacedName) -> None:
+    async def _read_inventory(self, wanted: Mapping[str, set[str]], policy: NamespacedName) -> None:
+        """Read the fleet policy and some devices. The empty name asks for all devices of a namespace."""
+        if not wanted:
+            return
+        self._state.policy_name = policy
+        with self._denied.record(resources.CONFIG_MAP, policy.namespace):
+            if found := await self._client.find(resources.CONFIG_MAP.path(*policy)):
+                self._state.fleet_policy = [self._encode(found)]
+
+        if fleets := [namespace for namespace, names in wanted.items() if "" in names]:
+            await self._read_fleet(fleets)
+        for namespace, names in wanted.items():
+            if named := names - {""}:
+                self._state.inventory += await self._list(DEVICE, namespace, named)
+                self._state.rollouts += await self._list(resources.ROLLOUT, namespace, ())
+
+    async def _read_secret_names(self, namespace: str, names: Collection[str]) -> None:
+        """Find out which Secrets exist. That is told only of the source's namespace, and of those with its devices."""
+
+        def is_own(device: JsonObject) -> bool:
+            return self._is_visible({**device, "apiVersion": DEVICE.gvk.api_version, "kind": DEVICE.gvk.kind}, DEVICE)
+
+        with suppress(Forbidden, NotFound):  # the manager sees Secrets only in the namespaces that have workers
+            devices = await self._client.collect(DEVICE.path(namespace), keep=is_own, metadata_only=True)
+            if namespace == self._source.namespace or any(devices.items):
+                path = resources.SECRET.path(namespace)
+                stored = await self._client.collect(path, keep=NamespacedName.from_object, metadata_only=True)
+                existing = {key.name for key in stored.items}
+                self._state.secrets |= {f"{namespace}/{name}": name in existing for name in names}
+
+    async def _read_fleet(self, namespaces: Sequence[str]) -> None:
         def keep(device: JsonObject) -> msgspec.Raw | None:
             return self._encode({**device, "status": {}}) if self._is_visible(device, DEVICE) else None
 
@@ -132,11 +168,6 @@ class LiveStateReader:
         visible = [device for device in devices if device is not None]
         if len(visible) == len(devices):
             self._state.fleet = visible
-
-        self._state.policy_name = policy
-        with self._denied.record(resources.CONFIG_MAP, policy.namespace):
-            if found := await self._client.find(resources.CONFIG_MAP.path(*policy)):
-                self._state.fleet_policy = [self._encode(found)]
 
     async def _may_change_scheduling(self, wanted: _Wanted, namespace: str) -> bool:
         """Return True if a Sync of the source may apply one of the wanted sources, queues and snapshots."""
@@ -271,12 +302,22 @@ def list_scheduling_files(report: PullReport) -> tuple[str, ...]:
 
 def _group_objects(wanted: _Wanted) -> dict[tuple[Resource, str], set[str]]:
     """Return the wanted names by resource and namespace, for the kinds whose plans read their live objects."""
-    kinds = {kind.resource.gvk.kind: kind.resource for kind in KINDS if kind.plans_live}
-    namespaces = _select_namespaces({namespace for kind, namespace, _ in wanted if kind in kinds})
-    groups: dict[tuple[Resource, str], set[str]] = {}
-    for kind, namespace, name in wanted:
-        if kind in kinds and namespace in namespaces and (not name or _is_name(name)):
-            groups.setdefault((kinds[kind], namespace), set()).add(name)
+    return {
+        (kind.resource, namespace): names
+        for kind in KINDS
+        if kind.plans_live
+        for namespace, names in _group_names(wanted, kind.resource).items()
+    }
+
+
+def _group_names(wanted: _Wanted, resource: Resource) -> dict[str, set[str]]:
+    """Return the wanted names of one kind by namespace."""
+    own = [(namespace, name) for kind, namespace, name in wanted if kind == resource.gvk.kind]
+    namespaces = _select_namespaces({namespace for namespace, _ in own})
+    groups: dict[str, set[str]] = {}
+    for namespace, name in own:
+        if namespace in namespaces and (not name or _is_name(name)):
+            groups.setdefault(namespace, set()).add(name)
     return groups
 
 

@@ -133,7 +133,11 @@ class DeviceDescription(KindDescription):
         for name, old, new in change.list_changed(self.resource):
             risks += describe_hosting_risks(name.name, old, new)
             risks += describe_handoff_risks(name.name, old, new)
-            risks += describe_move_risks(name.name, old, new)
+            # The check of a pull request has asked the planner about the live device.
+            if isinstance(judged := change.observed.get(name), ObjectPlan):
+                yield judged
+            else:
+                risks += describe_move_risks(name.name, old, new)
         for plan in super().plan_change(change):
             yield replace(plan, risks=(*plan.risks, *risks))
 

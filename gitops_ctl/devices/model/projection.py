@@ -88,10 +88,7 @@ def describe_move_risks(name: str, old: JsonObject, new: JsonObject) -> Iterator
     """Say if a change of a CiscoDevice alters labels that its Node may have, which needs an approval by hash."""
     if not old or not new or is_node_optional(new):
         return
-    before, after = (_list_node_labels(device) for device in (old, new))
-    # A label that a policy copies is also required, so a new one is not on the Node.
-    keys = before.keys() | _get_ordinary_labels(get_object(new, "spec")).keys()
-    if not (changed := sorted(key for key in keys if before.get(key) != after.get(key))):
+    if not (changed := [key for key, _, _ in list_moved_labels(old, new)]):
         return
 
     given, kept = (get_str(item, "metadata", "annotations", names.APPROVE_RECLASSIFICATION) for item in (new, old))
@@ -103,6 +100,14 @@ def describe_move_risks(name: str, old: JsonObject, new: JsonObject) -> Iterator
         f"{name} changes {', '.join(changed)}. If its Node has another value, the move is refused unless the "
         f"annotation {names.APPROVE_RECLASSIFICATION} has the hash that `{command}` prints.{lack}"
     )
+
+
+def list_moved_labels(old: JsonObject, new: JsonObject) -> list[tuple[str, str, str]]:
+    """Return each label that a device's Node may have and that an edit changes, with its old and its new value."""
+    before, after = (_list_node_labels(device) for device in (old, new))
+    # A label that a policy copies is also required, so a new one is not on the Node.
+    keys = sorted(before.keys() | _get_ordinary_labels(get_object(new, "spec")).keys())
+    return [(key, before.get(key, ""), after.get(key, "")) for key in keys if before.get(key) != after.get(key)]
 
 
 def _list_node_labels(device: JsonObject) -> dict[str, str]:
