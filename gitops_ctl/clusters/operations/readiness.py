@@ -1,5 +1,9 @@
 """Compute the conditions of a TalosCluster."""
 
+from collections.abc import Sequence
+from typing import Final
+
+from gitops_ctl.clusters.operations.kube_proxy.denied_versions import CILIUM, VERSION_DENIED, Denial, list_denials
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NEEDED, GitMode, check_replacement
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.clusters.operations.kube_proxy.plan.reliance import needs_replacement
@@ -9,9 +13,16 @@ from gitops_ctl.clusters.operations.messages import CLEANUP_PENDING, NO_MACHINE_
 from gitops_ctl.clusters.operations.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.operations.observed import ClusterProblem
 from gitops_ctl.clusters.operations.plan.operation import ClusterPlanInputs, describe_withheld_helm
-from gitops_ctl.clusters.operations.plan.start import check_helm_authorized, is_pending, list_open_migrations
+from gitops_ctl.clusters.operations.plan.start import (
+    check_helm_authorized,
+    is_pending,
+    list_open_migrations,
+    newest_operation,
+)
 from gitops_ctl.core.conditions import Condition, Status
 from gitops_ctl.core.worker_release import WORKER_RELEASE_DIFFERS
+
+_DENIAL_REMEDY: Final = "deploy another version, take the row out of spec.cni.deniedVersions, or go back to kube-proxy"
 
 
 def list_cluster_conditions(inputs: ClusterPlanInputs, *, problem: ClusterProblem | None) -> list[Condition]:
@@ -19,10 +30,14 @@ def list_cluster_conditions(inputs: ClusterPlanInputs, *, problem: ClusterProble
     is_needed = needs_replacement(inputs.cluster, inputs.operations)
     in_git = check_replacement(inputs.git) if is_needed else None
 
+    denials = _list_cilium_denials(inputs) if is_needed else []
+
     ready = (
         _find_fault(inputs, problem, in_git)
+        or _report_denial(denials, "False")
         or _find_open_work(inputs)
         or _find_unread(inputs, in_git)
+        or _report_denial(denials, "Unknown")
         or Condition("Ready", "True", "Observed", _join(describe_left_behind(inputs.cluster), inputs.git.note))
     )
     if not is_needed:
@@ -43,6 +58,27 @@ def _find_fault(
     if in_git is None or inputs.git.is_pending or is_going_back or is_pending(cluster):
         return None
     return Condition("Ready", "False", in_git.reason, in_git.message)
+
+
+def _list_cilium_denials(inputs: ClusterPlanInputs) -> list[Denial]:
+    """Compare the Cilium that runs, and the one that Git deploys, with the deny list. A migration checks that itself."""
+    if list_open_migrations(inputs.operations) or is_pending(inputs.cluster):
+        return []
+    denied = inputs.cluster.denied
+    newest = newest_operation(inputs.operations)
+    cilium = newest.observed.cilium if newest is not None and newest.observed is not None else None
+    running = list_denials(denied, CILIUM, cilium.version) if cilium is not None else ()
+    # Git often leaves the version open, so only a denied one counts there.
+    declared = list_denials(denied, CILIUM, inputs.git.version, place=" in Git")
+    return [*running, *(denial for denial in declared if denial.is_certain)]
+
+
+def _report_denial(denials: Sequence[Denial], status: Status) -> Condition | None:
+    """Report a denied version as False, or one that cannot be compared as Unknown."""
+    for denial in denials:
+        if denial.is_certain == (status == "False"):
+            return Condition("Ready", status, VERSION_DENIED, f"{denial.message}; {_DENIAL_REMEDY}")
+    return None
 
 
 def _find_open_work(inputs: ClusterPlanInputs) -> Condition | None:

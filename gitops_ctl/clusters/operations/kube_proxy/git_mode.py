@@ -32,12 +32,14 @@ class GitMode:
         mode: None if it is not known. `detail` then says why, and otherwise where the value is.
         is_pending: the source cannot be read at present. Git may have either mode, so the cluster alone does not count.
         source: the name of the GitSource that was asked, if any.
+        version: that of Cilium which the values deploy, or a range; empty if Git does not say.
     """
 
     mode: Mode | None = None
     detail: str = ""
     is_pending: bool = False
     source: str = ""
+    version: str = ""
 
     def contradicts(self, wanted: Mode) -> bool:
         """Return True if the next deployment of the values would take the cluster out of the `wanted` mode."""
@@ -72,7 +74,7 @@ NO_GIT_MODE: Final = GitMode()
 def describe_unlocated(cluster: Cluster) -> GitMode | None:
     """Return the result for a cluster that names no values in Git, or None if it names some."""
     if cluster.helm is not None:
-        return GitMode(detail="a Helm Job deploys Cilium")
+        return GitMode(detail="a Helm Job deploys Cilium", version=cluster.helm.agent_version)
     if cluster.locator is None:
         return GitMode(detail="spec.cni.values does not specify their location")
     return None

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.app.checks.cilium_values import check_cilium_values
 from gitops_ctl.app.checks.live_checker import LiveStateChecker
 from gitops_ctl.app.controllers import PULL_CHECK_MODULE
@@ -85,6 +86,80 @@ async def test_values_that_are_off_already_do_not_block_the_way_back(site):
     site.objects = [{**set_owner(build_cluster("replaced")), "status": NO_PROXY}]
     files = {"clusters/north.json": json.dumps(build_cluster("enabled")), VALUES: f"{OFF[VALUES]}# to be merged\n"}
     assert list_findings(await site.check_files(files)) == []
+
+
+DENIED = [{"component": "cilium", "versions": ">=1.19.0 <1.20.0", "reason": "nodes lose their host network"}]
+
+
+def build_denying(denied=DENIED, **cni):
+    cluster = build_cluster("replaced")
+    cluster["spec"]["cni"] |= {"deniedVersions": denied, **cni}
+    return cluster
+
+
+def build_release(chart="1.18.3", values=""):
+    return {VALUES: RELEASE.replace("1.18.3", f"'{chart}'") % f"kubeProxyReplacement: true, {values}"}
+
+
+def list_denials(report):
+    return [item.severity for item in report.findings if item.code.startswith(ErrorCode.WOULD_FAIL.label)]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        pytest.param({}, {"values": "image: {tag: v1.19.1}"}, ["error"], marks=pytest.mark.quick, id="tag"),
+        pytest.param({}, {"values": "image: {override: 'example.net/cilium:v1.19.1'}"}, ["error"], id="override"),
+        pytest.param({}, {"chart": "1.19.1"}, ["error"], id="chart"),
+        pytest.param({}, {"chart": "~1.19.0"}, ["error"], id="denied range"),
+        pytest.param({}, {"chart": ">=1.18.0"}, ["warning"], id="open range"),
+        pytest.param({}, {"chart": "1.20.0"}, [], id="allowed"),
+        pytest.param({"chart": "1.19.1"}, {"chart": "1.19.2"}, ["error"], id="another denied one"),
+        pytest.param({"chart": "1.19.1"}, {}, [], id="away from a denied one"),
+        pytest.param({"chart": "1.19.1"}, {"chart": "1.19.1", "values": "debug: true"}, [], id="another value"),
+    ],
+)
+async def test_an_update_to_a_denied_version_fails_without_kube_proxy(site, before, after, expected):
+    site.harness.accept(build_release(**before), by="adm")
+    site.objects = [{**set_owner(build_denying()), "status": NO_PROXY}]
+    assert list_denials(await site.check_files(build_release(**after))) == expected
+
+
+async def test_a_denied_version_is_free_with_kube_proxy_and_once_its_row_goes(site):
+    site.harness.accept({"clusters/north.json": json.dumps(build_denying())}, by="adm")
+    site.objects = [{**set_owner(build_denying(kubeProxy="enabled")), "status": READY}]
+    assert list_denials(await site.check_files(build_release("1.19.1"))) == []
+
+    site.objects = [{**set_owner(build_denying()), "status": NO_PROXY}]
+    files = {**build_release("1.19.1"), "clusters/north.json": json.dumps(build_denying([]))}
+    assert list_denials(await site.check_files(files)) == []
+
+
+async def test_the_way_back_from_a_denied_version_is_free_and_its_consent_is_shown(site):
+    site.harness.accept({**build_release("1.19.1"), "clusters/north.json": json.dumps(build_denying())}, by="adm")
+    site.objects = [{**set_owner(build_denying()), "status": NO_PROXY}]
+    report = await site.check_files({"clusters/north.json": json.dumps(build_denying(kubeProxy="enabled"))})
+
+    (file,) = report.consents.files
+    assert (list_denials(report), file.annotations[0][1:]) == ([], (ANNOTATION_CONFIRM_SWITCH, "enabled"))
+
+
+async def test_a_malformed_row_is_an_error_of_its_document(site):
+    site.objects = [{**set_owner(build_denying()), "status": NO_PROXY}]
+    broken = json.dumps(build_denying([{"component": "cilium", "versions": 19}, "x"]))
+    report = await site.check_files({**build_release("1.19.1"), "clusters/north.json": broken})
+    assert any(item.place.startswith("clusters/north.json") for item in report.findings)
+
+
+async def test_a_helm_job_may_not_deploy_a_denied_version_either(site):
+    def build(version):
+        cluster = build_denying(handover="helmJob", helm={"version": version})
+        del cluster["spec"]["cni"]["values"]
+        return cluster
+
+    site.harness.accept({"clusters/north.json": json.dumps(build("1.18.3"))}, by="adm")
+    site.objects = [{**set_owner(build("1.18.3")), "status": NO_PROXY}]
+    assert list_denials(await site.check_files({"clusters/north.json": json.dumps(build("1.19.1"))})) == ["error"]
 
 
 async def test_a_pull_request_about_something_else_reads_no_cluster(site):

@@ -8,6 +8,7 @@ from typing import Final
 from gitops_ctl.api.names import CILIUM_DEFAULT_RELEASE, CILIUM_DEFAULT_REPOSITORY
 from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_values
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import list_possible_in_values
+from gitops_ctl.clusters.operations.kube_proxy.image_version import read_deployed_version
 from gitops_ctl.clusters.operations.plan.versions import parse_version
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
@@ -37,6 +38,10 @@ class HelmSpec:
     chart_digest: str
     release: str
     values: JsonObject
+
+    @property
+    def agent_version(self) -> str:
+        return read_deployed_version(lambda name: _get_value(self.values, name), self.version)
 
     @property
     def hash(self) -> str:

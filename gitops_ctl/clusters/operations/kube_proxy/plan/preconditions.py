@@ -9,10 +9,10 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import FoundConflict, find_conflicts, find_precautions
+from gitops_ctl.clusters.operations.kube_proxy.denied_versions import CILIUM, VERSION_DENIED, list_denials
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import is_configured_for, is_proxy_gone
 from gitops_ctl.clusters.operations.model import Cluster, Mode
 from gitops_ctl.clusters.operations.observed import ClusterObservation, ClusterProblem, ObservedCilium, ObservedMachine
-from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
 from gitops_ctl.core.conditions import format_list
 
 UNKNOWN: Final = "PreconditionsUnknown"
@@ -94,19 +94,11 @@ def _check_denied_versions(cluster: Cluster, observed: ClusterObservation, *, ci
     A version that cannot be compared with the range is a problem too. `cilium` is the version of Cilium that counts.
     """
     talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
-    versions = {"cilium": [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
-    for entry in cluster.denied:
-        for text, machine in versions.get(entry.component, []):
-            version = parse_version(text)
-            suffix = f" on {machine}" if machine else ""
-            is_denied = is_in_range(version, entry.versions) if version is not None else None
-            if is_denied is None:
-                yield ClusterProblem(
-                    "VersionDenied",
-                    f"{entry.component} {text or 'of unknown version'}{suffix} cannot be compared with {entry.versions}",
-                )
-            elif is_denied:
-                yield ClusterProblem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")
+    versions = {CILIUM: [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
+    for component, found in versions.items():
+        for text, machine in found:
+            denials = list_denials(cluster.denied, component, text, place=f" on {machine}" if machine else "")
+            yield from (ClusterProblem(VERSION_DENIED, denial.message) for denial in denials)
 
 
 def check_survey(observed: ClusterObservation) -> Iterator[ClusterProblem]:

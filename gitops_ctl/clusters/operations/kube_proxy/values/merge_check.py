@@ -1,18 +1,26 @@
-"""Find the clusters that a merge would leave without Services, because it turns Cilium's replacement off."""
+"""Find the clusters without kube-proxy that a merge would harm: by a denied Cilium, or by turning its replacement off."""
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from typing import Final
 
+from gitops_ctl.clusters.operations.decode import parse_cluster
+from gitops_ctl.clusters.operations.kube_proxy.denied_versions import CILIUM, list_denials
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NEEDED, WAY_BACK, GitMode
+from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryOrigin
 from gitops_ctl.clusters.operations.kube_proxy.values.model import ValuesLocator
 from gitops_ctl.clusters.operations.kube_proxy.values.read_mode import read_git_mode
-from gitops_ctl.clusters.operations.model import KIND, Mode
+from gitops_ctl.clusters.operations.model import KIND, Cluster, Mode
 from gitops_ctl.clusters.operations.summary import get_mode
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
+
+_ONE_RELEASE: Final = re.compile(r"\d+\.\d+\.\d+(?:[-+]\S+)?$")
+_VERSION_HINT: Final = "choose another version, or take the row out of spec.cni.deniedVersions in this pull request"
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,6 +31,8 @@ class ValuesSide:
     cluster: JsonObject
 
     def read_mode(self, origin: RepositoryOrigin) -> GitMode:
+        if helm := parse_helm_spec(self.cluster):
+            return GitMode(detail="a Helm Job deploys Cilium", version=helm.agent_version)
         locator = ValuesLocator.from_json(get_object(self.cluster, "spec", "cni", "values"))
         return read_git_mode(self.files, locator=locator, origin=origin)
 
@@ -38,13 +48,30 @@ def relies_on_replacement(cluster: JsonObject) -> bool:
 
 
 def check_merge(before: ValuesSide, after: ValuesSide, origin: RepositoryOrigin) -> Iterator[Diagnostic]:
-    """Yield an error if the merge turns the replacement off, or a warning if it hides a value that was on."""
-    new = after.read_mode(origin)
-    if new.mode is Mode.REPLACED:
-        return
-
+    """Yield what a merge does to the mode and the version of Cilium. What the base has already stops no merge."""
     old = before.read_mode(origin)
-    name = get_str(after.cluster, "metadata", "name")
+    new = after.read_mode(origin)
+    cluster = parse_cluster(after.cluster)
+    if new.mode is not Mode.REPLACED:
+        yield from _check_mode(old, new, cluster.key.name)
+    if new.version != old.version:
+        yield from _check_version(new.version, cluster)
+
+
+def _check_version(version: str, cluster: Cluster) -> Iterator[Diagnostic]:
+    """Yield an error for a denied version, or a warning if Git does not show which one is deployed."""
+    # Of a range, the lowest version is compared.
+    denials = list(list_denials(cluster.denied, CILIUM, version.lstrip("^~>= v").partition(" ")[0].rstrip(",")))
+    start = f"cluster {cluster.key.name} has no kube-proxy or is losing it"
+    if denial := next((item for item in denials if item.is_certain), None):
+        yield Diagnostic(ErrorCode.WOULD_FAIL, f"{start}, and {denial.message}", "", hint=_VERSION_HINT)
+    elif any(entry.component == CILIUM for entry in cluster.denied) and (denials or not _ONE_RELEASE.match(version)):
+        message = f"{start}, and Cilium {version or 'of unknown version'} may be one of its spec.cni.deniedVersions"
+        yield Diagnostic(ErrorCode.WOULD_FAIL, message, "", severity="warning", hint="name one release in Git")
+
+
+def _check_mode(old: GitMode, new: GitMode, name: str) -> Iterator[Diagnostic]:
+    """Yield an error if the merge turns the replacement off, or a warning if it hides a value that was on."""
     danger = f"cluster {name} has no kube-proxy or is losing it, so nothing would serve its Services"
     if new.contradicts(Mode.REPLACED) and not old.contradicts(Mode.REPLACED):
         message = f"this turns kubeProxyReplacement off, in {new.detail}; {danger}"

@@ -1,14 +1,17 @@
-"""Read the `kubeProxyReplacement` that a repository would deploy."""
+"""Read the `kubeProxyReplacement` and the version of Cilium that a repository would deploy."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import GitMode
+from gitops_ctl.clusters.operations.kube_proxy.image_version import read_deployed_version
 from gitops_ctl.clusters.operations.kube_proxy.values.edits import KEY, LayerStack
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryFiles, RepositoryOrigin
 from gitops_ctl.clusters.operations.kube_proxy.values.locate import choose_deployment
 from gitops_ctl.clusters.operations.kube_proxy.values.model import CiliumDeployment, ValuesLocator, ValuesRefused
 from gitops_ctl.clusters.operations.model import Mode
+from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.documents.edit.editor import MaybeValue
 
 _ON: Final = frozenset({"true", "strict", "yes", "y", "on"})
@@ -24,9 +27,13 @@ def read_git_mode(
         deployment = choose_deployment(repository, locator)
     except ValuesRefused as error:
         return GitMode(detail=error.message)
-    if _is_set_elsewhere(deployment):
-        return GitMode(detail=deployment.refusal[1])
-    return _read_layers(deployment, LayerStack(repository, deployment))
+    layers = LayerStack(repository, deployment)
+
+    def look_up(name: str) -> JsonValue:
+        return next((patch[name] for patch in deployment.patched if name in patch), None) or layers.lookup(name)
+
+    found = GitMode(detail=deployment.refusal[1]) if _is_set_elsewhere(deployment) else _read_layers(deployment, layers)
+    return replace(found, version=read_deployed_version(look_up, deployment.version))
 
 
 def _is_set_elsewhere(deployment: CiliumDeployment) -> bool:

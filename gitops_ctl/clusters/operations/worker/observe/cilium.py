@@ -15,6 +15,7 @@ from gitops_ctl.api.talos.observed import ApiClient, CiliumObservation, NodeOver
 from gitops_ctl.clusters.operations.kube_proxy.cilium_features import find_in_config
 from gitops_ctl.clusters.operations.kube_proxy.conflicts import AGENT_OPTIONS, list_possible_in_options
 from gitops_ctl.clusters.operations.kube_proxy.helm.job import observe_jobs
+from gitops_ctl.clusters.operations.kube_proxy.image_version import read_image_version
 from gitops_ctl.clusters.operations.kube_proxy.plan.mode import ReplacementValue, parse_replacement
 from gitops_ctl.clusters.operations.observed import DEFAULT_NAMESPACE
 from gitops_ctl.clusters.operations.plan.versions import parse_version
@@ -111,7 +112,7 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
     config = objects.config
     daemonset = objects.daemonset
     container = _container(daemonset or EMPTY)
-    version = _version(get_str(container, "image"))
+    version = read_image_version(get_str(container, "image"))
     own_options = _list_agent_options(objects)
     agent_values = {options[KEY][:MAX_VALUE_LENGTH] for options in own_options if options.get(KEY)}
     return CiliumObservation(
@@ -253,9 +254,3 @@ def _find_overrides(objects: CiliumObjects) -> Iterator[NodeOverride]:
 def _container(daemonset: JsonObject) -> JsonObject:
     containers = get_objects(daemonset, "spec", "template", "spec", "containers")
     return next((item for item in containers if get_str(item, "name") == AGENT), EMPTY)
-
-
-def _version(image: str) -> str:
-    """Return the version in an image reference `host:port/name:vX.Y.Z@digest`; empty if it has no tag."""
-    _, colon, tag = image.partition("@")[0].rpartition(":")
-    return tag.removeprefix("v")[:128] if colon and "/" not in tag else ""

@@ -1,5 +1,7 @@
 """A migration and the cluster's conditions count Cilium's values in Git, and not only the live ones."""
 
+from dataclasses import replace
+
 import pytest
 
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import GitMode
@@ -101,6 +103,42 @@ def test_a_cluster_without_kube_proxy_is_ready_only_while_git_keeps_the_replacem
     harness.git = git
     assert get_ready(harness) == expected
     assert "ReplacementNeeded" in get_conditions(harness)
+
+
+DENIED = [{"component": "cilium", "versions": ">=1.19.0 <1.20.0", "reason": "nodes lose their host network"}]
+
+
+def deny(harness, *, running, in_git=""):
+    harness.cluster["spec"]["cni"]["deniedVersions"] = DENIED
+    harness.git = replace(harness.git, version=in_git)
+    for operation in harness.operations.values():
+        operation["status"]["observed"]["cilium"]["version"] = running
+
+
+@pytest.mark.parametrize(
+    ("target", "running", "in_git", "expected"),
+    [
+        ("replaced", "1.19.1", "", ("False", "VersionDenied")),
+        ("replaced", "1.18.3", "1.19.1", ("False", "VersionDenied")),
+        ("replaced", "latest", "", ("Unknown", "VersionDenied")),
+        ("replaced", "1.18.3", ">=1.18", ("True", "Observed")),
+        ("enabled", "1.19.1", "1.19.1", ("True", "Observed")),
+    ],
+)
+def test_a_cluster_without_kube_proxy_is_not_ready_with_a_denied_cilium(target, running, in_git, expected):
+    harness = finish(target)
+    deny(harness, running=running, in_git=in_git)
+    assert get_ready(harness) == expected
+
+
+def test_a_denied_cilium_never_blocks_the_way_back():
+    harness = start("enabled", replace(OFF, version="1.19.1"))
+    harness.cluster["spec"]["cni"]["deniedVersions"] = DENIED
+    harness.run()
+    assert get_ready(harness) == ("True", "SwitchRunning")
+    harness.live.change_cni("false")
+    harness.run()
+    assert (harness.phase, get_ready(harness)) == ("Succeeded", ("True", "Observed"))
 
 
 def test_a_cluster_that_was_imported_without_kube_proxy_is_judged_too():
