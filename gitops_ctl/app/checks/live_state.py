@@ -19,6 +19,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
@@ -32,6 +33,7 @@ from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, IOSXE_CONFIG, SYNC, TALOS_CLUSTER, Resource
 from gitops_ctl.kube.reviews import is_allowed_as
 from gitops_ctl.trust.attribution.declared import parse_owner
+from gitops_ctl.workflows.changes.cluster_view import fetch_dependencies
 from gitops_ctl.workflows.changes.statuses import fetch_statuses
 
 if TYPE_CHECKING:  # the check decodes `LiveState`, and the HTTP client is slow to import
@@ -45,6 +47,7 @@ _MAX_SINGLE_READS: Final = 10
 _MAX_ASKED: Final = 50
 # `attempt` has the token that confirms a pending commit. `images` is most of a Node.
 _OMITTED_STATUS: Final = ("attempt", "ownership", "images")
+_ORDER_FIELDS: Final = ("sourceRef", "dependsOn", "suspend", "windows")
 _SCHEDULING_DOCUMENTS: Final = {
     resource.gvk.kind: resource
     for resource in (resources.TOPOLOGY_SOURCE, resources.CLUSTER_QUEUE, resources.CONFIG_MAP)
@@ -217,13 +220,22 @@ class LiveStateReader:
             # The waves also depend on the cables of the devices that do not change.
             state.devices += await self._list(DEVICE, namespace, () if has_waves else set(devices.values()))
 
-        for key in sorted(self._syncs):
-            sync = await self._client.find(SYNC.path(*key))
-            if sync and get_str(sync, "spec", "sourceRef", "name") == self._source.name:
-                state.syncs.append(self._encode({**sync, "status": {}}))
-
+        await self._read_syncs()
         if has_waves:
             await self._read_pace(policy)
+
+    async def _read_syncs(self) -> None:
+        """Read the Syncs of the objects so far, and those that they wait for. Of another source's, only that is told."""
+        found = {key: await self._client.find(SYNC.path(*key)) for key in sorted(self._syncs)}
+        own = {key: sync for key, sync in found.items() if sync and self._is_own(sync)}
+        for key, sync in (own | await fetch_dependencies(self._client, own)).items():
+            ready = {name: value for name, value in get_ready_condition(sync).items() if name != "message"}
+            spec = {name: value for name, value in get_object(sync, "spec").items() if name in _ORDER_FIELDS}
+            shown = sync if self._is_own(sync) else {"metadata": key._asdict(), "spec": spec}
+            self._state.syncs.append(self._encode({**shown, "status": {"conditions": [ready] if ready else []}}))
+
+    def _is_own(self, sync: JsonObject) -> bool:
+        return get_str(sync, "spec", "sourceRef", "name") == self._source.name
 
     async def _read_pace(self, policy: NamespacedName | None) -> None:
         problems: list[str] = []

@@ -12,6 +12,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
 from gitops_ctl.devices.config.objects import fetch_config
@@ -38,7 +39,7 @@ class ClusterView:
         secret_keys: the stored keys of each Secret that was asked for, and that the user may read.
         fleet: the inputs for forecasting the waves of writes, if several devices were asked for.
         error: why nothing is known; empty if the cluster was read.
-        syncs: those that own these objects, as far as the user may read them.
+        syncs: those that own these objects and those on which they depend, as far as the user may read them.
         rendering: the Syncs of `sources` that render, as far as the user may list them.
         samples: by namespace and name, the neighbors of each CiscoDevice. Only namespaces whose cabling matters have any.
         statuses: for the same namespaces, how far the controller got with each configuration.
@@ -124,6 +125,26 @@ async def _read_syncs(client: KubeClient, view: ClusterView, warn: Callable[[str
             view.syncs[sync] = await client.find(SYNC.path(*sync)) or EMPTY
         except Forbidden as error:
             warn(f"Not known: whether writes are paused, or a maintenance window is closed ({error.message}).")
+    try:
+        view.syncs.update(await fetch_dependencies(client, view.syncs))
+    except Forbidden as error:
+        warn(f"Not known: whether the Syncs in dependsOn are Ready ({error.message}).")
+
+
+async def fetch_dependencies(
+    client: KubeClient, syncs: Mapping[NamespacedName, JsonObject]
+) -> dict[NamespacedName, JsonObject]:
+    """Return the other Syncs on which these depend, also through others. One that does not exist has only metadata."""
+    found: dict[NamespacedName, JsonObject] = {}
+    pending = list(syncs.items())
+    while pending:
+        key, sync = pending.pop()
+        for name in get_strings(get_object(sync, "spec"), "dependsOn"):
+            other = NamespacedName(key.namespace, name)
+            if other not in syncs and other not in found:
+                found[other] = await client.find(SYNC.path(*other)) or {"metadata": other._asdict()}
+                pending.append((other, found[other]))
+    return found
 
 
 async def _read_rendering(client: KubeClient, view: ClusterView, warn: Callable[[str], None]) -> None:

@@ -18,9 +18,10 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_list, get_object
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
 from gitops_ctl.devices.config.driver import load_driver
@@ -55,6 +56,7 @@ from gitops_ctl.workflows.changes.groups import list_group_members, list_group_o
 from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.spec_history import load_histories
 from gitops_ctl.workflows.changes.statuses import SyncLimits
+from gitops_ctl.workflows.changes.sync_order import describe_dependent
 from gitops_ctl.workflows.changes.waits import DraftWrite, plan_waits
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
@@ -80,7 +82,7 @@ class WaveForecast:
         waits: by device, what its next grant will say, unless it only waits for its turn.
         blocked: the same once the windows are open.
         closed: by device, when the closed window opens. These devices are in `changes` only if no other is.
-        paused: by device, its pause or suspension, with the command that ends it.
+        paused: by device, its pause or suspension with the command that ends it, or the Sync for which its Sync waits.
         fleet: None if there are no waves to show.
     """
 
@@ -313,6 +315,7 @@ def forecast_waves(
 
     writes = []
     closed = {}
+    owners = {}
     edits = Counter(spec.device for spec in changed.after)
     for key, write in _list_writes(changed, enforced, diffs, view, devices):
         device = NamespacedName(key.namespace, write.new.device)
@@ -329,6 +332,8 @@ def forecast_waves(
             edits_device=_find_drafted(devices, device) is not None or edits[device.name] > 1,
         )
         writes.append(drafted)
+        if sync and key in enforced:
+            owners[key] = sync
         if drafted.change and limits.closed.get(sync) and not drafted.has_window_consent:
             closed[device] = limits.closed[sync]
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
@@ -341,6 +346,12 @@ def forecast_waves(
     waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
     opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
     blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits
+    after = {key: _apply_order(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()}
+    dependent = describe_dependent(after, limits, writes, owners, waits)
+    waits = {**dict.fromkeys(dependent, ErrorCode.DEPENDENCY_NOT_READY.reason), **waits}
+    blocked = {**dict.fromkeys(dependent, ErrorCode.DEPENDENCY_NOT_READY.reason), **blocked}
+    paused = {**dependent, **paused}
+
     due = [change for change in changes if change.device not in waits]
     forecast = WaveForecast(
         due or [change for change in changes if change.device not in blocked], waits, blocked, closed, paused
@@ -392,6 +403,14 @@ def _find_drafted(documents: Mapping[NamespacedName, JsonObject], key: Namespace
 def _apply_windows(live: JsonObject, drafted: JsonObject | None) -> JsonObject:
     """Return a live Sync with the windows of the draft, because a Sync applies its own document at any time."""
     return {**live, "spec": {**get_object(live, "spec"), "windows": get_list(drafted or live, "spec", "windows")}}
+
+
+def _apply_order(live: JsonObject, drafted: JsonObject | None) -> JsonObject:
+    """Return a live Sync with the spec of the draft. A suspension may have been made in the cluster, and stays."""
+    if drafted is None:
+        return live
+    suspend = get_bool(live, "spec", "suspend") or get_bool(drafted, "spec", "suspend")
+    return {**live, "spec": {**get_object(drafted, "spec"), "suspend": suspend}}
 
 
 def _has_window_consent(store: ObjectStore, changed: ChangedSpecs, write: PlannedWrite) -> bool:

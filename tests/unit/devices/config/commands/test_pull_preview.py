@@ -77,6 +77,7 @@ class Campus:
         self.devices = [set_owner({**device, "metadata": {"name": name, "namespace": "net"}}) for name in "ab"]
         spec = {"sourceRef": {"name": "network"}, "devicesAtOnce": 2}
         self.sync = {"metadata": {"name": "site", "namespace": "demo"}, "spec": spec}
+        self.other_syncs = []
         self.given = ""
         self.clock = SystemClock()
 
@@ -86,7 +87,8 @@ class Campus:
         return SimpleNamespace(items=list(map(keep, selected)))
 
     async def find(self, path):
-        return self.sync if path.endswith("/demo/syncs/site") else None
+        syncs = (self.sync, *self.other_syncs)
+        return next((sync for sync in syncs if path.endswith(f"/demo/syncs/{sync['metadata']['name']}")), None)
 
     async def fetch_system_namespace(self):
         return SYSTEM_NAMESPACE
@@ -175,6 +177,42 @@ async def test_the_waves_and_a_pause_are_shown_as_text(campus):
 
     assert "b (WritesPaused" in comment
     assert ["@everyone" in part for part in comment.split("\n````")] == [False, True, False]
+
+
+NEVER_OPEN = [{"kind": "deny", "schedule": "* * * * *", "duration": "1h"}]
+HELD = {"conditions": [{"type": "Ready", "status": "False", "reason": "ObjectsHeld", "message": "of another source"}]}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    ("first", "changed", "waits"),
+    [
+        pytest.param({"spec": {}}, "ab", False, id="ready"),
+        pytest.param({"spec": {"windows": NEVER_OPEN}}, "ab", True, id="closed window"),
+        pytest.param({"spec": {"windows": NEVER_OPEN}}, "b", False, id="closed window and nothing to apply"),
+        pytest.param({"spec": {"wait": True}, "paused": True}, "ab", True, id="waits for a paused switch"),
+        pytest.param({"spec": {}, "paused": True}, "ab", False, id="only applies a paused switch"),
+        pytest.param({"spec": {"suspend": True}}, "b", True, id="suspended"),
+        pytest.param({"spec": {"dependsOn": ["missing"]}}, "b", True, id="depends on a missing one"),
+        pytest.param({"spec": {"dependsOn": ["site"]}}, "b", True, id="cycle"),
+        pytest.param({"spec": {"sourceRef": {"name": "other"}}, "status": HELD}, "b", True, id="not ready"),
+    ],
+)
+async def test_a_switch_is_not_counted_as_written_while_its_sync_waits_for_another(campus, first, changed, waits):
+    pauses = {ANNOTATION_PAUSES: json.dumps([{"by": "operator", "names": ["a"]}])} if first.get("paused") else {}
+    metadata = {"name": "first", "namespace": "demo", "annotations": pauses}
+    spec = {"sourceRef": {"name": "network"}, **first["spec"]}
+    campus.other_syncs = [{"metadata": metadata, "spec": spec, "status": first.get("status", {})}]
+    campus.sync["spec"]["dependsOn"] = ["first"]
+    for obj in (campus.configs[0], campus.devices[0]):
+        annotations = obj["metadata"]["annotations"]
+        annotations[ANNOTATION_OWNER_ID] = annotations[ANNOTATION_OWNER_ID].replace("/site:", "/first:")
+
+    comment = await campus.comment_on(*(a_config(name, vlan="staff") for name in changed))
+
+    assert ("b (DependencyNotReady" in comment) is waits
+    assert not waits or "written only to b" not in comment
+    assert "of another source" not in campus.given
 
 
 @pytest.mark.parametrize("owner", ["demo/network", "other/network", "demo/other"])
