@@ -86,6 +86,7 @@ nav:
       - howto/review.md
       - howto/complete.md
       - howto/review-without-forge.md
+      - howto/emergency.md
       - howto/trust.md
       - howto/consents.md
       - explanation/security-model.md

@@ -9,6 +9,7 @@ from gitops_ctl.core.conditions import Condition, Status, get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
 KEYS_EXPIRING: Final = "KeysExpiring"
+EMERGENCY_UNRATIFIED: Final = "EmergencyUnratified"
 """The condition of a GitSource that names expiring keys."""
 _STATUSES: Final[dict[str, Status]] = {"True": "True", "False": "False"}
 _CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
@@ -29,6 +30,7 @@ class ObjectSummary:
         repaired_at: when drift on the device was last repaired.
         applied: the digest of the document that a network controller has, and when it was last written.
         refused_commit: the oldest rejected commit of a GitSource.
+        emergencies: its emergency reverts that nobody has ratified, each as the commit and a message.
         consent_holds: the objects that a Sync does not apply for lack of a consent, each with its message.
         url: the pull request of a Proposal.
         attempted: identifies the configuration that the status is about.
@@ -49,6 +51,7 @@ class ObjectSummary:
     repaired_at: str = ""
     applied: tuple[str, str] = ("", "")
     refused_commit: str = ""
+    emergencies: tuple[tuple[str, str], ...] = ()
     consent_holds: tuple[tuple[str, str], ...] = ()
     url: str = ""
     attempted: str = ""
@@ -95,6 +98,11 @@ def summarize(obj: JsonObject) -> ObjectSummary:
         repaired_at=next(repairs, ""),
         applied=_read_applied(obj),
         refused_commit=get_str(status, "rejected", "commit"),
+        emergencies=tuple(
+            (get_str(item, "commit"), describe_emergency(item))
+            for item in get_objects(status, "accepted", "emergencies")
+            if not get_bool(item, "isRatified")
+        ),
         consent_holds=tuple(
             (get_str(item, "object"), get_str(item, "message"))
             for item in get_objects(status, "held")
@@ -106,6 +114,12 @@ def summarize(obj: JsonObject) -> ObjectSummary:
         halt=(get_str(grant, "halt", "digest"), get_str(grant, "message")) if is_halted else None,
         pauses=parse_pauses(obj),
     )
+
+
+def describe_emergency(record: JsonObject) -> str:
+    """Say who reverted what and why, from an entry of a GitSource's `status.accepted.emergencies`."""
+    person, reverts, commit, reason = (get_str(record, key) for key in ("person", "reverts", "commit", "reason"))
+    return f'{person} reverted {reverts[:12]} without a review, in {commit[:12]}: "{reason}"'
 
 
 def _read_applied(obj: JsonObject) -> tuple[str, str]:

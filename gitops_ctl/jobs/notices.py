@@ -7,6 +7,7 @@ from dataclasses import dataclass
 class Topic(enum.StrEnum):
     """The category of a notification: why a person is needed. The members are ordered most urgent first."""
 
+    EMERGENCY = "Emergency"
     ROLLOUT_FAILED = "RolloutFailed"
     COMMIT_REFUSED = "CommitRefused"
     TROUBLE = "Trouble"
@@ -36,11 +37,13 @@ class NotifiedProblem:
 
     @property
     def is_failure(self) -> bool:
-        """True for a failed rollout, a refused commit, and the start or end of lasting trouble.
-
-        Such a notification never expires, however long an endpoint is down.
-        """
+        """True for a failed rollout, a refused commit, and the start or end of lasting trouble."""
         return self.topic in (Topic.ROLLOUT_FAILED, Topic.COMMIT_REFUSED, Topic.TROUBLE)
+
+    @property
+    def must_arrive(self) -> bool:
+        """True for a failure or an emergency. Its notification never expires, however long an endpoint is down."""
+        return self.is_failure or self.topic is Topic.EMERGENCY
 
     @property
     def identity(self) -> tuple[str, str, str]:

@@ -21,6 +21,7 @@ CHAT_LIMIT: Final = 1700
 CHAT_LINES: Final = 5
 
 _TITLES: Final = {
+    Topic.EMERGENCY: "Emergency revert",
     Topic.ROLLOUT_FAILED: "Rollout failed",
     Topic.COMMIT_REFUSED: "Commit refused",
     Topic.TROUBLE: "Trouble",

@@ -51,7 +51,7 @@ class Endpoint(StrictModel):
         return self.wants(notification.problem.topic, notification.subject.key.namespace)
 
     def wants(self, topic: Topic, namespace: str) -> bool:
-        has_topic = not self.topics or topic in self.topics
+        has_topic = not self.topics or topic in self.topics or topic is Topic.EMERGENCY
         return has_topic and (not self.namespaces or namespace in self.namespaces)
 
     @field_validator("webhook")

@@ -81,7 +81,7 @@ class Outbox:
 
     def add(self, notification: Notification) -> None:
         """Queue a notification, or drop it if the queue is full."""
-        if len(self._queue) < (MAX_QUEUED_FAILURES if notification.problem.is_failure else MAX_QUEUED):
+        if len(self._queue) < (MAX_QUEUED_FAILURES if notification.problem.must_arrive else MAX_QUEUED):
             self._queue.append((self._deps.clock.boot_s(), notification))
             self._is_filled.set()
             return
@@ -108,7 +108,7 @@ class Outbox:
     def _drop_expired(self) -> None:
         oldest_s = self._deps.clock.boot_s() - MAX_AGE_S
         before = len(self._queue)
-        self._queue = deque((at_s, item) for at_s, item in self._queue if at_s >= oldest_s or item.problem.is_failure)
+        self._queue = deque((at_s, item) for at_s, item in self._queue if at_s >= oldest_s or item.problem.must_arrive)
         if count := before - len(self._queue):
             self._on_done()
             self._metrics.dropped.inc(count)

@@ -41,7 +41,8 @@ def list_topics(judged: JudgedObject) -> frozenset[Topic]:
     # A halt would otherwise raise an alert for every device of the fleet.
     topics = frozenset(problem.topic for problem in problems if not problem.is_shared)
     is_trouble = judged.verdict.failure is not None and judged.verdict.is_shown and not judged.summary.is_suspended
-    return frozenset({Topic.TROUBLE}) if is_trouble and not problems else topics
+    is_explained = any(problem.topic is not Topic.EMERGENCY for problem in problems)
+    return topics | {Topic.TROUBLE} if is_trouble and not is_explained else topics
 
 
 def plan_notifications(old: JudgedObject | None, new: JudgedObject, *, now: datetime) -> list[NotifiedProblem]:
@@ -54,7 +55,7 @@ def plan_notifications(old: JudgedObject | None, new: JudgedObject, *, now: date
         return [
             problem
             for problem in list_problems(new)
-            if new.summary.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.is_failure else CATCH_UP))
+            if new.summary.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.must_arrive else CATCH_UP))
         ]
     known = {problem.identity for problem in list_problems(old)}
     problems = [problem for problem in list_problems(new) if problem.identity not in known]

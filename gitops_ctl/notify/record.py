@@ -83,7 +83,7 @@ def encode_record(record: DeliveryRecord) -> str:
 
 
 def _rank(notification: Notification) -> tuple[bool, bool]:
-    return notification.problem.topic is not Topic.TROUBLE, not notification.problem.is_failure
+    return notification.problem.topic is not Topic.TROUBLE, not notification.problem.must_arrive
 
 
 class RecordStore:

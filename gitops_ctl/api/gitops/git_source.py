@@ -282,6 +282,30 @@ class Recovery(Model):
     """Number of first-parent commits between `base` and `commit`. They authorize nothing."""
 
 
+MAX_EMERGENCIES: Final = 100
+
+
+class EmergencyRecord(Model):
+    """A revert that one person made without a review."""
+
+    commit: CommitId
+    """ID of the revert, or of the merge that brought it in."""
+    revert: CommitId
+    """ID of the commit that the person signed."""
+    reverts: CommitId
+    """ID of the commit or merge that it takes back."""
+    person: ShortText
+    """The person who signed it."""
+    reason: ShortText
+    """The reason in its trailer."""
+    at: Timestamp
+    """Time at which the manager first saw it."""
+    passes_deny: bool = False
+    """The trust policy lets it be written during a Deny window."""
+    is_ratified: bool = False
+    """A second person has ratified it."""
+
+
 class Accepted(Model):
     """The newest verified revision. It is stored before anything from it is applied."""
 
@@ -310,6 +334,8 @@ class Accepted(Model):
     """Reviews that authorized the newest 100 forge merges, and older squashes that introduced a value still in use."""
     recoveries: Annotated[tuple[Recovery, ...], Field(max_length=20)] = ()
     """The newest recoveries in the accepted history, oldest first."""
+    emergencies: Annotated[tuple[EmergencyRecord, ...], Field(max_length=MAX_EMERGENCIES)] = ()
+    """The newest emergency reverts in the accepted history, oldest first."""
     authority_since: CommitId | None = None
     """Changes above this commit need the authority of the device writes that they decide about.
 

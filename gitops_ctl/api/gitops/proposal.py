@@ -116,17 +116,19 @@ class ProposalSpec(Model):
     reason: Purpose
     """Purpose of the change, such as `cni/<cluster>/<target>`. It determines the branch name, with the subject."""
     changes: Annotated[tuple[ProposalChange, ...], Field(max_length=MAX_CHANGES)] = ()
-    """Edits to propose. Without these, `revert` and `resolve`, the pull request is closed, unless a user changed it."""
+    """Edits to propose. Without these or one of the next three, the pull request is closed, unless a user changed it."""
     revert: CommitId | None = None
     """A commit of the base branch to take back, instead of `changes`."""
     resolve: bool | None = None
     """Write the resolved files of the base branch that do not match their data, instead of `changes`."""
+    ratify: CommitId | None = None
+    """An emergency commit whose ratification to add, instead of `changes`."""
     expires: Timestamp | None = None
     """Time at which the pull request is closed if it is still open."""
 
     @property
     def is_withdrawn(self) -> bool:
-        return not self.changes and self.revert is None and not self.resolve
+        return not self.changes and self.revert is None and not self.resolve and self.ratify is None
 
 
 class ProposalReview(Model):

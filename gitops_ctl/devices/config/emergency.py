@@ -105,6 +105,7 @@ class EmergencyWrites:
         """Return a fleet with the exemptions. Raises GitopsError if a repository cannot be read."""
         declarations = dict(fleet.declarations)
         unstaged = set(fleet.unstaged_commits)
+        returning = set(fleet.returning)
         answers = {}
         for source in {declared.source for declared in declarations.values() if declared.source}:
             revision = self._revisions.get(source)
@@ -117,9 +118,11 @@ class EmergencyWrites:
             for config, question in asked:
                 answers[question] = self._answers[question]
                 declarations[config.key] = add_exemptions(declarations[config.key], config, answers[question])
+                if answers[question]:  # commits that cancel each other must not make it wait for a stage
+                    returning.add(config.key)
 
         self._answers = answers
-        return replace(fleet, declarations=declarations, unstaged_commits=unstaged)
+        return replace(fleet, declarations=declarations, unstaged_commits=unstaged, returning=returning)
 
     def _judge(
         self, revision: AcceptedRevision, questions: Sequence[EmergencyQuestion]

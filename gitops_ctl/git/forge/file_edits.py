@@ -35,6 +35,19 @@ class Revert:
 
     commit: str
 
+    def __str__(self) -> str:
+        return f"revert commit {self.commit}"
+
+
+@dataclass(frozen=True, slots=True)
+class Ratification:
+    """A proposed change that adds the file which ratifies the emergency commit `commit`."""
+
+    commit: str
+
+    def __str__(self) -> str:
+        return f"ratify the emergency commit {self.commit}"
+
 
 @dataclass(frozen=True, slots=True)
 class ResolvedFile:
@@ -61,7 +74,7 @@ class Resolve:
 
 PlanResolve: TypeAlias = Callable[[str, str], Awaitable[Resolve | None]]
 """Resolves a commit, given the path of its clone and its ID. Returns None if that did not finish."""
-ProposedChange: TypeAlias = tuple[FileEdit, ...] | Revert | Resolve
+ProposedChange: TypeAlias = tuple[FileEdit, ...] | Revert | Ratification | Resolve
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,11 +95,15 @@ class EditedFiles:
 
 
 def parse_change(spec: ProposalSpec) -> ProposedChange:
-    """Return a Proposal's file edits, its `Revert`, or a `Resolve` whose files are still to be read.
+    """Return a Proposal's file edits, its `Revert` or `Ratification`, or a `Resolve` whose files are still to be read.
 
     Raises:
         Refused: it has several of those, or a change is invalid.
     """
+    if spec.ratify and (spec.changes or spec.revert or spec.resolve):
+        raise Refused("a ratification must change nothing else", code=ErrorCode.CHANGE_INVALID, subject="ratify")
+    if spec.ratify:
+        return Ratification(spec.ratify)
     if spec.resolve and (spec.changes or spec.revert):
         raise Refused("resolve excludes changes and revert", code=ErrorCode.CHANGE_INVALID, subject="resolve")
     if spec.resolve:
@@ -137,10 +154,10 @@ def edit_to_json(edit: FileEdit) -> JsonObject:
 
 
 def digest_edits(edits: ProposedChange) -> str:
-    """Return a digest of the edits, or of the commit to revert. It does not depend on the base branch."""
+    """Return a digest of the edits, or of the commit to revert or ratify. It does not depend on the base branch."""
     if isinstance(edits, Resolve):
         return digest({file.path: digest_bytes(file.content or b"") for file in edits.files})
-    return digest(edits.commit if isinstance(edits, Revert) else [edit_to_json(edit) for edit in edits])
+    return digest([edit_to_json(edit) for edit in edits] if isinstance(edits, tuple) else edits.commit)
 
 
 def apply_edits(read: ReadFile, edits: Sequence[FileEdit]) -> EditedFiles:

@@ -20,7 +20,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.edit.editor import Absent, YamlEdit
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.git.forge.comments import escape_quick_actions
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Resolve, Revert
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Resolve
 from gitops_ctl.trust.verify.completion import format_trailers
 
 MAX_BODY: Final = 60_000
@@ -228,7 +228,7 @@ def _list_changes(edits: ProposedChange, format_edit: Callable[[FileEdit], str],
     if isinstance(edits, Resolve):
         paths = [f"{prefix}resolve {format_code(file.path)}" for file in edits.files]
         return paths or [f"{prefix}run `gitops-ctl commit` in a checkout"]
-    return [f"{prefix}revert commit {edits.commit}"] if isinstance(edits, Revert) else list(map(format_edit, edits))
+    return list(map(format_edit, edits)) if isinstance(edits, tuple) else [f"{prefix}{edits}"]
 
 
 def _format_change(edit: FileEdit) -> str:

@@ -7,12 +7,13 @@ from typing import Final
 from gitops_ctl.api.names import ANNOTATION_WHY, API_VERSION
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.git.forge.file_edits import FileEdit, edit_to_json
 
 _ENDED: Final = frozenset({"Closed", "Superseded", "Expired"})
+_CHANGE_FIELDS: Final = ("changes", "revert", "resolve", "ratify")
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +29,7 @@ class DesiredProposal:
         changes: if empty, the change is withdrawn and an unmodified pull request is closed.
         revert: a commit to take back, instead of `changes`.
         resolve: write the stale resolved files of the base branch, instead of `changes`.
+        ratify: an emergency commit to ratify, instead of `changes`.
         expires: when to close the pull request if it is still open.
     """
 
@@ -40,6 +42,7 @@ class DesiredProposal:
     changes: tuple[FileEdit, ...] = ()
     revert: str = ""
     resolve: bool = False
+    ratify: str = ""
     expires: datetime | None = None
 
 
@@ -60,6 +63,8 @@ def build_proposal(desired: DesiredProposal, *, owner: JsonObject | None = None)
         spec["revert"] = desired.revert
     if desired.resolve:
         spec["resolve"] = True
+    if desired.ratify:
+        spec["ratify"] = desired.ratify
     if desired.expires is not None:
         spec["expires"] = to_rfc3339(desired.expires)
     return {"apiVersion": API_VERSION, "kind": "Proposal", "metadata": metadata, "spec": spec}
@@ -74,14 +79,14 @@ def is_watched(proposal: JsonObject) -> bool:
 
 
 def has_change(proposal: JsonObject) -> bool:
-    """Return True if a Proposal has `changes`, `revert` or `resolve`. One that has none is withdrawn."""
+    """Return True if a Proposal has `changes`, `revert`, `resolve` or `ratify`. One that has none is withdrawn."""
     spec = get_object(proposal, "spec")
-    return bool(get_objects(spec, "changes") or get_str(spec, "revert") or get_bool(spec, "resolve"))
+    return any(spec.get(name) for name in _CHANGE_FIELDS)
 
 
 def build_withdrawn(proposal: JsonObject) -> JsonObject:
     """Return a Proposal's manifest without its change. Applying it closes an unmodified pull request."""
-    spec = {name: value for name, value in get_object(proposal, "spec").items() if name not in ("revert", "resolve")}
+    spec = {name: value for name, value in get_object(proposal, "spec").items() if name not in _CHANGE_FIELDS}
     return {**extract_desired(proposal), "spec": {**spec, "changes": []}}
 
 

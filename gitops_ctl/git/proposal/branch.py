@@ -32,11 +32,13 @@ from gitops_ctl.core.repository.remote.push import GitPusher, PushRequest
 from gitops_ctl.core.repository.remote.transport import FetchRequest, GitTransport, Ref
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.core.repository.tree_entries import FILE
 from gitops_ctl.git.forge.errors import BaseMissing
 from gitops_ctl.git.forge.file_edits import (
     EditedFiles,
     FileEdit,
     ProposedChange,
+    Ratification,
     Resolve,
     Revert,
     apply_edits,
@@ -45,6 +47,7 @@ from gitops_ctl.git.forge.file_edits import (
 from gitops_ctl.git.proposal.model import BranchTip
 from gitops_ctl.git.proposal.resolve import write_resolved
 from gitops_ctl.git.proposal.revert import merge_file, revert_commit
+from gitops_ctl.trust.emergency.declaration import get_ratification_path
 
 
 class ProposalGit(GitTransport, GitPusher, GarbageCollector, Protocol):
@@ -335,9 +338,19 @@ def edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFil
     """Return the files of a Git tree after a proposed change."""
     if isinstance(edits, Revert):
         return revert_commit(store, tree, edits.commit)
+    if isinstance(edits, Ratification):
+        return _add_ratification(store, tree, edits.commit)
     if isinstance(edits, Resolve):
         return write_resolved(store, tree, edits)
     return apply_edits(partial(read_file, store, tree), edits)
+
+
+def _add_ratification(store: ObjectStore, tree: str, commit: str) -> EditedFiles:
+    path = get_ratification_path(commit)
+    if existing := read_file(store, tree, path):
+        return EditedFiles({path: existing}, frozenset(), {})
+    text = f"The commit that added this file ratifies the emergency commit {commit}.\n"
+    return EditedFiles({path: (FILE, text.encode())}, frozenset({path}), {path: b""})
 
 
 def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:

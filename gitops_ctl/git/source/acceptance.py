@@ -82,6 +82,7 @@ def build_range_request(
         reviews=stored,
         stored_reviews=frozenset(stored),
         authority_since=accepted.authority_since or accepted.revision,
+        emergencies=accepted.emergencies,
     )
 
 
@@ -233,6 +234,7 @@ def _build_acceptance(
         policy_path=policy_path,
         authority_since=request.authority_since or request.root.commit,
         recoveries=recoveries[-_MAX_RECOVERIES:],
+        emergencies=verdict.emergencies,
     )
     record = _set_used_pin(record, pin)
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.names import DELIVERED, RESOLVED_FILES_STALE
-from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, ObjectSummary
 from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_source
 from gitops_ctl.core.conditions import format_list, get_condition, is_true
@@ -18,7 +18,7 @@ from gitops_ctl.core.json_value import (
     get_objects,
     get_str,
 )
-from gitops_ctl.core.next_step import build_checkout_step
+from gitops_ctl.core.next_step import NextStep, build_checkout_step
 from gitops_ctl.jobs.description import (
     SIGN,
     KindDescription,
@@ -62,6 +62,8 @@ class SourceDescription(KindDescription):
         verified = source.get_condition("Verified")
         if verified.status == "False" and verdict.failure is not None:
             yield NotifiedProblem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
+        for commit, message in source.emergencies:
+            yield NotifiedProblem(Topic.EMERGENCY, EMERGENCY_UNRATIFIED, message, commit)
 
 
 def _describe_written(source: JsonObject, live: LiveObjects) -> str:
@@ -94,6 +96,13 @@ def _find_last_change(config: JsonObject) -> str:
 
 
 def _list_source_findings(row: JsonObject) -> Iterator[Finding]:
+    yield from _list_fetch_findings(row)
+    if is_true(row, EMERGENCY_UNRATIFIED):
+        step = NextStep("Ask a colleague to review the revert, and to ratify it.")
+        yield build_finding(row, step, cause=get_condition(row, EMERGENCY_UNRATIFIED) or EMPTY)
+
+
+def _list_fetch_findings(row: JsonObject) -> Iterator[Finding]:
     rejected = get_object(row, "rejected")
     stale = get_condition(row, RESOLVED_FILES_STALE) or EMPTY
     if get_str(stale, "status") == "True":

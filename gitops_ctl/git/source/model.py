@@ -9,6 +9,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.ranges import RecoveryRecord
 from gitops_ctl.trust.verify.first_seen import FirstSeen
 
@@ -45,6 +46,7 @@ class Acceptance:
         policy_path: the policy path under which it was accepted.
         recoveries: the newest recoveries, oldest first. No verdict depends on this record.
         authority_since: the commit above which authority is audited; empty in a record up to 0.1.0 of 2026-12-28.
+        emergencies: the newest reverts that were accepted as emergencies, oldest first.
     """
 
     revision: str
@@ -59,6 +61,7 @@ class Acceptance:
     policy_path: str = POLICY_PATH
     recoveries: tuple[RecoveryRecord, ...] = ()
     authority_since: str = ""
+    emergencies: tuple[Emergency, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

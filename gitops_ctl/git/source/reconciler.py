@@ -45,6 +45,7 @@ from gitops_ctl.git.source.acceptance import (
 )
 from gitops_ctl.git.source.delivery import select_condition
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
+from gitops_ctl.git.source.emergencies import propose_ratifications
 from gitops_ctl.git.source.expiring_keys import build_keys_condition
 from gitops_ctl.git.source.model import GitSourceReason, GitSourceSnapshot
 from gitops_ctl.git.source.note_writer import NoteWriter
@@ -264,6 +265,9 @@ class GitSourceReconciler:
         state.snapshot = result.snapshot
         state.has_unstored_reviews = False
         self._publish_or_withdraw_revision(context, result)
+        if accepted := result.snapshot.accepted:
+            withdrawn = state.withdrawn_ratifications
+            await propose_ratifications(self._deps.client, source, accepted.emergencies, withdrawn=withdrawn)
         if result.snapshot.accepted is not None and result.snapshot.effects_allowed:
             self.notes.request(context.obj, source, state.notes, result.snapshot.accepted.reviews)
 

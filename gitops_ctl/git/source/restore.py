@@ -15,6 +15,7 @@ from gitops_ctl.api.view import view_as
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.git.source.emergencies import parse_emergency
 from gitops_ctl.git.source.expiring_keys import parse_keys_condition
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceSnapshot, ObservedTip
@@ -64,6 +65,7 @@ def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:
         policy_path=accepted.policy_path or POLICY_PATH,
         recoveries=tuple(RecoveryRecord(**entry.model_dump(by_alias=False)) for entry in accepted.recoveries),
         authority_since=accepted.authority_since or "",
+        emergencies=tuple(map(parse_emergency, accepted.emergencies)),
     )
 
 

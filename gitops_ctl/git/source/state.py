@@ -81,6 +81,7 @@ class GitSourceState:
     stored: JsonObject = field(default_factory=dict)
     resolved_files: ResolvedFilesState = field(default_factory=ResolvedFilesState)
     notes: NotesState = field(default_factory=NotesState)
+    withdrawn_ratifications: set[str] = field(default_factory=set)
     is_outdated: bool = False
     _timeout: asyncio.Timeout | None = None
 

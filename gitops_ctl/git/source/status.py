@@ -1,7 +1,7 @@
 """Build a GitSource's status from its snapshot, and its Events from the difference between two snapshots.
 
 Ready is the summary, Verified is the verdict on the tip, InForce tells whether the accepted revision outlasts a
-rejection, Stalled means that a user must act, and SourceStale, ResolvedFilesStale and KeysExpiring are alarms. No
+rejection, Stalled means that a user must act, and the others, such as SourceStale, are alarms. No
 message contains a changing counter, so an unchanged source has an unchanged status.
 """
 
@@ -11,12 +11,14 @@ from datetime import datetime
 
 from gitops_ctl.api.gitops.git_source import CommitResult
 from gitops_ctl.api.names import POLICY_PATH, RESOLVED_FILES_STALE
+from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, describe_emergency
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.git.source.emergencies import build_emergency_condition, encode_emergency
 from gitops_ctl.git.source.model import Acceptance, CommitRejection, GitSourceReason, GitSourceSnapshot
 from gitops_ctl.git.source.plan import get_stale_threshold_s
 from gitops_ctl.jobs.repository import READY_BY_RESOLVED_FILES
@@ -109,6 +111,8 @@ def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:
         entry["reviewEvidence"] = list(accepted.reviews)
     if accepted.recoveries:
         entry["recoveries"] = [asdict(record) for record in accepted.recoveries]
+    if accepted.emergencies:
+        entry["emergencies"] = [encode_emergency(record) for record in accepted.emergencies]
     return entry
 
 
@@ -133,9 +137,10 @@ def _rejection_to_json(rejection: CommitRejection) -> dict[str, JsonValue]:
 
 def build_conditions(snapshot: GitSourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
     """Return a GitSource's conditions: Ready, and those others that apply, such as Verified and SourceStale."""
+    emergency = build_emergency_condition(snapshot.accepted.emergencies if snapshot.accepted else ())
     alarms = (
         *_build_stale(snapshot, interval_s=interval_s),
-        *filter(None, [snapshot.resolved_files, snapshot.expiring_keys]),
+        *filter(None, [snapshot.resolved_files, snapshot.expiring_keys, emergency]),
     )
     return (*_build_ready(snapshot), *_build_verified(snapshot), *alarms)
 
@@ -258,12 +263,16 @@ def emit_events(
 ) -> None:
     """Emit an Event on the GitSource `obj` for each thing that is new in `snapshot` since `before`.
 
-    That is a recovery, an accepted revision, a final rejection, an error, or an alarm about a stale source or stale
+    That is a recovery, an accepted revision, an emergency, a final rejection, an error, or an alarm about a stale source or stale
     generated files.
     """
     if snapshot.accepted is not None:
         for reason, note in _describe_acceptance(snapshot.accepted, before=before.accepted, signer=snapshot.signer):
             events.emit(obj, type="Normal", reason=reason, action="Judge", note=note)
+        for emergency in snapshot.accepted.emergencies:
+            if not emergency.is_ratified and (before.accepted is None or emergency not in before.accepted.emergencies):
+                note = describe_emergency(encode_emergency(emergency))
+                events.emit(obj, type="Warning", reason=EMERGENCY_UNRATIFIED, action="Judge", note=note)
     if snapshot.rejection is not None and snapshot.rejection != before.rejection and not snapshot.pending:
         events.emit(obj, type="Warning", reason=snapshot.verdict, action="Judge", note=snapshot.rejection.message)
 

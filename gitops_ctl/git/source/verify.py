@@ -16,6 +16,7 @@ from gitops_ctl.core.repository.clones.layout import has_missing_pack
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import TreeLimits, find_entry
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
+from gitops_ctl.git.source.emergencies import update_emergencies
 from gitops_ctl.trust.attribution.build import build_provenance
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache
 from gitops_ctl.trust.authority.revision import open_audit
@@ -116,7 +117,12 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
         if verdict.accepted is None or not store.contains(verdict.accepted):
             return VerificationResult(verdict, request.tag)
 
+        # From here on, both have the whole record of emergencies. The planner reads it from the provenance.
         tree = store.links(verdict.accepted).tree
+        emergencies = update_emergencies(store, tree, (*request.emergencies, *verdict.emergencies))
+        verdict = replace(verdict, emergencies=emergencies)
+        request = replace(request, emergencies=emergencies)
+
         if not verdict.effects_allowed:
             # Provenance is not needed now, and under a new root there may be no history to trace it along.
             return VerificationResult(verdict, request.tag, tree)

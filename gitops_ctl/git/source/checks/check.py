@@ -44,6 +44,7 @@ from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.completion_plan import decide_completion, merge_pull
 from gitops_ctl.git.source.checks.consent_offer import build_offer
 from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDeviceComparison, compare_devices
+from gitops_ctl.git.source.checks.emergency import add_emergency, list_emergency_warnings
 from gitops_ctl.git.source.checks.ignores import narrow_ignores
 from gitops_ctl.git.source.checks.job_plans import list_applied, list_due, list_refusals, list_wanted, plan_merge
 from gitops_ctl.git.source.checks.merge_rules import apply_merge_rules
@@ -77,6 +78,7 @@ from gitops_ctl.sync.render.trees import GitTree
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
 from gitops_ctl.trust.changes.kind_verbs import DEVICE
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import POLICY_LIMIT_BYTES, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
@@ -160,7 +162,7 @@ class _PullCheck:
         has_errors = bool(merged.conflicts) or any(item.is_error for item in diagnostics)
         change = self._build_change(merged, base, head, trial, has_errors=has_errors)
         problems, takeovers = check_takeovers(change, changed, source=request.source[1], unauthorized=held)
-        diagnostics += problems
+        diagnostics += [*problems, *list_emergency_warnings(trial)]
         touched = [*_list_touched(base, head), *rendered]
         names = [name for _, name in touched]
         # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
@@ -187,7 +189,7 @@ class _PullCheck:
         completion = decide_completion(trial, incoming, conflicts=merged.conflicts, diagnostics=diagnostics)
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
         report = replace(report, findings=findings, errors=errors, warnings=warnings, completion=completion)
-        return self._add_trust(report, incoming, trial, changed)
+        return add_emergency(self._add_trust(report, incoming, trial, changed), trial)
 
     def _build_change(
         self, merged: _MergePreview, base: DocumentSet, head: DocumentSet, trial: TrialMerge, *, has_errors: bool
@@ -205,6 +207,7 @@ class _PullCheck:
             namespace=request.source[0],
             live_state=request.live_state,
             now=request.now,
+            emergency=trial.emergency if isinstance(trial.emergency, Emergency) else None,
         )
 
     def _render(

@@ -12,6 +12,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.checks.previews import NetworkImpact, limit_lines
 from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.trust.chain import RangeRequest
+from gitops_ctl.trust.emergency.declaration import Emergency
 
 _MAX_NOTES: Final = 80
 
@@ -45,6 +46,7 @@ class PullChange:
         history: its `tip` is an unsigned merge commit of the pull request.
         namespace: that of the GitSource, for documents that name none.
         live_state: see `PullCheckRequest`.
+        emergency: set if the merge would be an emergency revert.
     """
 
     store: ObjectStore
@@ -58,6 +60,7 @@ class PullChange:
     namespace: str
     live_state: str
     now: datetime
+    emergency: Emergency | None = None
 
 
 CompareDevices: TypeAlias = Callable[[PullChange], PullDeviceComparison]

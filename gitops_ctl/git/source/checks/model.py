@@ -205,6 +205,7 @@ class PullReport:
         takeovers: the objects that pass to another Sync; empty unless `trusted`.
         wanted_objects: the kind, namespace and name of each object that the plans read. No name asks for all.
         only_stops: the pull request does nothing but pause or cancel.
+        is_emergency: the merge would be an emergency revert.
         failed_read: set by the manager if the report was made without the live state that it asks for.
         completion: what the manager does, or has done, about missing resolved files.
     """
@@ -247,6 +248,7 @@ class PullReport:
     takeovers: tuple[Takeover, ...] = ()
     wanted_objects: tuple[tuple[str, str, str], ...] = ()
     only_stops: bool = False
+    is_emergency: bool = False
     failed_read: FailedRead | None = None
     completion: Completion | None = None
 

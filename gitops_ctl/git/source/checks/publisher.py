@@ -360,8 +360,9 @@ class PullRequestPublisher:
             self._schedule_retry(pull, cap_s=_MAX_RETRY_S)
         else:
             pull.failures = 0
-            # Keys expire, and the state of the devices changes.
-            pull.check_due_s = self._now_s() + self._deps.intervals.recheck_s
+            # Keys expire, and the state of the devices changes. An emergency cannot wait long for either.
+            intervals = self._deps.intervals
+            pull.check_due_s = self._now_s() + (intervals.poll_s if report.is_emergency else intervals.recheck_s)
         if not is_own_proposal(pr) or report.failed_read or report.device_changes or pull.comment:
             text = format_comment(report, head=head, base_branch=pr.base.branch, recover_command=self._recover_command)
             pull.set_comment(text, pull.status[0])

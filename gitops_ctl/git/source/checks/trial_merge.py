@@ -23,6 +23,8 @@ from gitops_ctl.trust.authority.held import list_held_documents
 from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache, judge_range
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.emergency.declaration import Emergency
+from gitops_ctl.trust.emergency.trial import try_emergency
 from gitops_ctl.trust.history_report import report_history, report_newly_revoked
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
@@ -90,6 +92,13 @@ class TrialMerge:
     def history(self) -> RangeRequest:
         """The request for the history that ends with a merge commit, with the reviews as they stand."""
         return self._build_request(self._merge, self.request.pull_reviews)
+
+    @cached_property
+    def emergency(self) -> Emergency | CommitRefused | None:
+        """The emergency that a merge commit would be, or why it would be none although its commit asks for that."""
+        if self.request.rejected_tip or not self.policy.has_forge:
+            return None
+        return try_emergency(self.store, self.history, cache=self.cache, drafts={self._merge: _FORGE})
 
     def describe_policy_effects(self) -> list[str]:
         """Return what stops with the merge's trust policy."""

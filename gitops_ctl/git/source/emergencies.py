@@ -1,0 +1,116 @@
+"""Keep a GitSource's record of emergencies, warn of those that nobody has ratified, and propose their ratification."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.gitops import git_source
+from gitops_ctl.api.names import FIELD_MANAGER_STATUS
+from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, describe_emergency
+from gitops_ctl.core.conditions import Condition, format_list
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal, build_withdrawn, has_change
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import PROPOSAL
+from gitops_ctl.trust.emergency.declaration import Emergency, get_ratification_path
+
+_PURPOSE: Final = "ratify"
+
+log = structlog.get_logger(__name__)
+
+
+def update_emergencies(store: ObjectStore, tree: str, emergencies: Iterable[Emergency]) -> tuple[Emergency, ...]:
+    """Return the record to store, with the ratifications in the Git tree `tree`. If it is full, ratified ones go first."""
+    kept = [
+        replace(item, is_ratified=item.is_ratified or bool(find_entry(store, tree, get_ratification_path(item.commit))))
+        for item in {item.commit: item for item in emergencies}.values()
+    ]
+    while len(kept) > git_source.MAX_EMERGENCIES:
+        kept.remove(next((item for item in kept if item.is_ratified), kept[0]))
+    return tuple(kept)
+
+
+def parse_emergency(entry: git_source.EmergencyRecord) -> Emergency:
+    """Return an entry of `status.accepted.emergencies` as a value."""
+    return Emergency(**{**entry.model_dump(by_alias=False), "at": from_rfc3339(entry.at)})
+
+
+def encode_emergency(emergency: Emergency) -> JsonObject:
+    """Return an entry for `status.accepted.emergencies`."""
+    return {
+        "commit": emergency.commit,
+        "revert": emergency.revert,
+        "reverts": emergency.reverts,
+        "person": emergency.person,
+        "reason": emergency.reason,
+        "at": to_rfc3339(emergency.at),
+        "passesDeny": emergency.passes_deny,
+        "isRatified": emergency.is_ratified,
+    }
+
+
+def build_emergency_condition(emergencies: Sequence[Emergency]) -> Condition | None:
+    """Return the warning about the emergencies that nobody has ratified, or None if there is none."""
+    waiting = [item for item in reversed(emergencies) if not item.is_ratified]
+    if not waiting:
+        return None
+    causes = format_list([describe_emergency(encode_emergency(item)) for item in waiting], limit=2)
+    way = f"a second person must merge its pull request, or add the file {get_ratification_path(waiting[0].commit)}"
+    return Condition(EMERGENCY_UNRATIFIED, "True", EMERGENCY_UNRATIFIED, f"{causes}; to ratify it, {way}")
+
+
+async def propose_ratifications(
+    client: KubeClient, source: git_source.GitSource, emergencies: Sequence[Emergency], *, withdrawn: set[str]
+) -> None:
+    """Keep a Proposal for each emergency until it is ratified. `withdrawn` remembers those that need no further call.
+
+    A GitopsError is logged, not raised: no commit waits for this, and the next poll tries again.
+    """
+    if source.spec.proposer is None:
+        return
+    for emergency in emergencies:
+        if emergency.commit in withdrawn:
+            continue
+        desired = _build_proposal(source, emergency)
+        path = PROPOSAL.path(desired.namespace, desired.name)
+        try:
+            stored = await client.find(path)
+            if not emergency.is_ratified and stored is None:
+                await client.apply(path, build_proposal(desired), manager=FIELD_MANAGER_STATUS, force=True)
+            elif emergency.is_ratified and stored is not None and has_change(stored):
+                await client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_STATUS, force=True)
+        except GitopsError as error:
+            log.warning("ratification not proposed", commit=emergency.commit, code=error.code.label)
+            return
+        if emergency.is_ratified:
+            withdrawn.add(emergency.commit)
+
+
+def _build_proposal(source: git_source.GitSource, emergency: Emergency) -> DesiredProposal:
+    short = emergency.commit[:12]
+    metadata = source.metadata
+    return DesiredProposal(
+        namespace=metadata.namespace,
+        name=f"{_PURPOSE}-{short}",
+        source=metadata.name,
+        subject={
+            "apiVersion": source.api_version,
+            "kind": source.kind,
+            "namespace": metadata.namespace,
+            "name": metadata.name,
+        },
+        purpose=f"{_PURPOSE}/{short}",
+        reason=(
+            f"Ratify the emergency revert {short} by {emergency.person}\n"
+            f"{describe_emergency(encode_emergency(emergency))}\n"
+            f"The revert is in force. Merging this changes no switch; it records that a person other than {emergency.person} has seen it.\n"
+            "If the revert was wrong, merge this all the same, and bring the change back in another pull request."
+        ),
+        ratify=emergency.commit,
+    )

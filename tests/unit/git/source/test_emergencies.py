@@ -1,0 +1,83 @@
+"""The GitSource records an emergency, tells everyone, and warns until its pull request is merged."""
+
+import pytest
+
+from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.api.gitops.proposal import Proposal
+from gitops_ctl.api.schemas.crd import build_crd
+from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, summarize
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.git.forge.proposal_request import has_change
+from gitops_ctl.git.source.job import SourceDescription
+from gitops_ctl.jobs.judgement import Verdict
+from gitops_ctl.jobs.notices import Topic
+from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL
+from gitops_ctl.notify.options import Endpoint
+from gitops_ctl.trust.emergency.declaration import get_ratification_path
+from tests.doubles.apiserver.api import ApiServer
+from tests.doubles.apiserver.direct import direct_client
+from tests.doubles.peer_crds import install
+from tests.support.clocks import ShiftedClock
+from tests.support.trust.emergency import CONFIG, MESSAGE, build_files, build_policy
+from tests.support.trust.scenario import POLICY_PATH, usual_team
+from tests.support.waiting import until
+from tests.unit.git.source.test_controller import Lab
+
+PROPOSER = {"name": "robot", "email": "robot@example.net", "signingKeySecretRef": {"name": "proposer"}}
+
+
+@pytest.fixture
+async def lab(tmp_path):
+    api = ApiServer(seed=8, lag=0)
+    install(api, [build_crd(GitSource), build_crd(Proposal)])
+    clock = ShiftedClock()
+    async with direct_client(api, component="tests", clock=clock) as client:
+        await client.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
+        made = Lab(client, tmp_path, team=usual_team(), clock=clock)
+        policy = build_policy(requireReview=False)
+        root = made.repo.commit({POLICY_PATH: policy, **build_files(10)})
+        trust = {"root": {"commit": root, "policyDigest": digest_bytes(policy.encode())}}
+        await made.create(trust=trust, proposer=PROPOSER)
+        await made.restart()
+        yield made
+        await made.end()
+
+
+@pytest.mark.ci
+async def test_an_emergency_is_announced_and_proposed_until_a_second_person_ratifies_it(lab):
+    change = lab.repo.commit(build_files(20), signer=lab.team["ann"])
+    revert = lab.repo.commit(build_files(10), signer=lab.team["eve"], message=MESSAGE)
+    (record,) = (await lab.look())["accepted"]["emergencies"]
+    assert (record["commit"], record["reverts"], record["person"]) == (revert, change, "eve")
+
+    path = PROPOSAL.path("lab", f"ratify-{revert[:12]}")
+    proposal = await until(lambda: lab.client.find(path), what="the ratification is proposed")
+    assert proposal["spec"]["ratify"] == revert
+    summary = summarize(await lab.client.get(GIT_SOURCE.path("lab", "network")))
+    verdict = Verdict("True", "Succeeded", "", 1, (), is_acceptable=True, is_shown=True)
+    (notice,) = SourceDescription(GIT_SOURCE).list_notices(summary, verdict)
+    assert (notice.topic, notice.instance, notice.must_arrive) == (Topic.EMERGENCY, revert, True)
+
+    # Other changes go on, and a restart loses neither the warning nor the exemptions.
+    await lab.restart()
+    later = lab.repo.commit({"README": "later"}, signer=lab.team["ann"])
+    status = await lab.look()
+    assert (status["Ready"]["status"], status[EMERGENCY_UNRATIFIED]["status"]) == ("True", "True")
+    revision = lab.revisions.get(NamespacedName("lab", "network"))
+    assert revision.commit == later
+    assert revision.provenance.reverted_specs == {(CONFIG, "access-1")}
+
+    lab.repo.commit({get_ratification_path(revert): "seen\n"}, signer=lab.team["bob"])
+    assert EMERGENCY_UNRATIFIED not in await lab.look()
+
+    async def is_withdrawn():
+        return not has_change(await lab.client.get(path))
+
+    await until(is_withdrawn, what="the proposal is withdrawn")
+
+
+def test_an_endpoint_gets_an_emergency_whichever_topics_it_lists():
+    endpoint = Endpoint.model_construct(name="noc", topics=(Topic.DRIFT,), namespaces=("campus",))
+    assert endpoint.wants(Topic.EMERGENCY, "campus")
+    assert not endpoint.wants(Topic.EMERGENCY, "other")
