@@ -616,6 +616,59 @@ spec:
                       type: object
                     maxItems: 20
                     type: array
+                  emergencies:
+                    description: The newest emergency reverts in the accepted history, oldest first.
+                    items:
+                      description: A revert that one person made without a review.
+                      properties:
+                        commit:
+                          description: ID of the revert, or of the merge that brought it in.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        revert:
+                          description: ID of the commit that the person signed.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        reverts:
+                          description: ID of the commit or merge that it takes back.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        person:
+                          description: The person who signed it.
+                          maxLength: 256
+                          type: string
+                        reason:
+                          description: The reason in its trailer.
+                          maxLength: 256
+                          type: string
+                        at:
+                          description: Time at which the manager first saw it.
+                          format: date-time
+                          maxLength: 35
+                          pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                        passesDeny:
+                          description: The trust policy lets it be written during a Deny window.
+                          type: boolean
+                        isRatified:
+                          description: A second person has ratified it.
+                          type: boolean
+                      required:
+                      - commit
+                      - revert
+                      - reverts
+                      - person
+                      - reason
+                      - at
+                      type: object
+                    maxItems: 100
+                    type: array
                   authoritySince:
                     maxLength: 40
                     minLength: 40

@@ -127,8 +127,8 @@ spec:
                 pattern: ^[a-z0-9]([-a-z0-9./]*[a-z0-9])?$
                 type: string
               changes:
-                description: Edits to propose. Without these, `revert` and `resolve`, the pull request is closed, unless a
-                  user changed it.
+                description: Edits to propose. Without these or one of the next three, the pull request is closed, unless
+                  a user changed it.
                 items:
                   description: One edit to one file.
                   properties:
@@ -203,6 +203,12 @@ spec:
               resolve:
                 type: boolean
                 description: Write the resolved files of the base branch that do not match their data, instead of `changes`.
+              ratify:
+                maxLength: 40
+                minLength: 40
+                pattern: ^[0-9a-f]{40}$
+                type: string
+                description: An emergency commit whose ratification to add, instead of `changes`.
               expires:
                 format: date-time
                 maxLength: 35
