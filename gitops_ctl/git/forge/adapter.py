@@ -51,7 +51,7 @@ class ForgeAdapter(Protocol):
         ...
 
     async def list_open(self, base: str, *, limit: int = 50) -> tuple[PullRequest, ...]:
-        """Return at most `limit` open pull requests into `base`, most recently updated first."""
+        """Return at most `limit` open pull requests into `base`, or any if empty, most recently updated first."""
         ...
 
     async def find_by_marker(self, marker: str, *, limit: int = 200) -> tuple[PullRequest, ...]:

@@ -124,6 +124,7 @@ class ChecksController(ManagedController):
             deps,
             lookup=self._sources.cache.get,
             syncs=self._list_syncs,
+            list_followed=self._list_followed,
             deliveries=self._options.deliveries,
             watcher=watcher,
         )

@@ -24,6 +24,7 @@ from gitops_ctl.git.forge.project import get_active_project
 from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus, build_commit_status
 from gitops_ctl.git.source.checks.merged import MergedCommits
 from gitops_ctl.git.source.checks.names import qualify_context
+from gitops_ctl.git.source.checks.other_branches import OtherBranches
 from gitops_ctl.git.source.checks.published import PublishedState
 from gitops_ctl.git.source.checks.publisher import (
     ChecksDependencies,
@@ -56,6 +57,7 @@ class _ChecksState:
     """The UID and spec fields that checks depend on. The state is discarded when they change."""
     proposer: StaleProposer
     published: PublishedState = field(default_factory=PublishedState)
+    others: OtherBranches = field(default_factory=OtherBranches)
     verdict: CommitStatus | None = None
     verdict_due_s: float = 0.0
     rejected_token: str = ""
@@ -73,8 +75,13 @@ class ChecksReconciler:
         syncs: SyncLookup,
         deliveries: DeliveryJudge | None = None,
         watcher: ForgeWatcher | None = None,
+        list_followed: Callable[[GitSource], Iterable[str]] = lambda _source: (),
     ) -> None:
-        """Create the reconciler. `lookup` returns a GitSource and `syncs` its Syncs, from the informer caches."""
+        """Create the reconciler. `lookup` returns a GitSource and `syncs` its Syncs, from the informer caches.
+
+        `list_followed` returns the branches that any GitSource follows in the repository of one.
+        """
+        self._list_followed = list_followed
         self._deps = deps
         self._lookup = lookup
         self._syncs = syncs
@@ -136,7 +143,7 @@ class ChecksReconciler:
             await self._post_verdict(writer, adapter, verdict, state=state)
             if state.merged is not None:
                 await state.merged.publish(writer, adapter)
-            poll_in_s = await self._publish_checks(writer, adapter, source, project=project)
+            poll_in_s = await self._publish_checks(writer, adapter, source, project=project, state=state)
         except (TokenRejected, RepositoryUnavailable) as error:
             self._stop_watch(key)
             return self._handle_access_error(obj, error, token=token, state=state)
@@ -235,7 +242,13 @@ class ChecksReconciler:
         state.verdict_due_s = now_s + (intervals.status_s if posted else intervals.denied_s)
 
     async def _publish_checks(
-        self, writer: ForgeWriter, adapter: ForgeAdapter, source: GitSource, *, project: ForgeRepository
+        self,
+        writer: ForgeWriter,
+        adapter: ForgeAdapter,
+        source: GitSource,
+        *,
+        project: ForgeRepository,
+        state: _ChecksState,
     ) -> float:
         """Check the open pull requests and post the results if a poll is due. Return the seconds until the next.
 
@@ -253,6 +266,7 @@ class ChecksReconciler:
         publisher = PullRequestPublisher(writer, source=source, adapter=adapter, project=project, revision=revision)
         wait_s = await publisher.run()
         published.due_s = self._deps.clock.boot_s() + wait_s
+        await state.others.publish(writer, adapter, {source.spec.ref.branch, *self._list_followed(source)})
         return wait_s
 
 

@@ -97,7 +97,7 @@ class ChecksForge:
 
     async def list_open(self, base: str, *, limit: int = 50) -> tuple[PullRequest, ...]:
         self._called("list_open")
-        return tuple(pr for pr in self.pulls if pr.base.branch == base)[:limit]
+        return tuple(pr for pr in self.pulls if base in ("", pr.base.branch))[:limit]
 
     async def put_comment(self, pr: PullRequest, *, marker: str, text: str) -> int:
         self._called("put_comment")

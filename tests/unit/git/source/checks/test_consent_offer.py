@@ -10,6 +10,7 @@ from gitops_ctl.git.source.checks.messages import MAX_COMMENT_LENGTH, format_com
 from gitops_ctl.git.source.checks.model import PullReport
 from gitops_ctl.jobs.change import DueAnnotation
 from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.git.source.completed_pulls import ACCESS, DATA, CompletedPulls, build_data
 from tests.support.git.source.patches import apply_patch
 
 pytestmark = pytest.mark.ci
@@ -89,6 +90,31 @@ def test_files_beyond_the_size_of_a_comment_are_counted_and_the_patch_stays_whol
     assert f"{300 - signed} more files" in comment
     assert len(comment) < MAX_COMMENT_LENGTH
     assert comment.endswith("after the merge.")
+
+
+async def test_the_patch_ends_the_hold_of_a_pull_request_that_the_controller_has_completed(tmp_path):
+    port = (
+        ", interfaces: {ethernets: [{type: GigabitEthernet, id: 1/0/1, switchport: {mode: access, access_vlan: 20}}]}"
+    )
+    site = await CompletedPulls.start(tmp_path)
+    await site.change_main({DATA: build_data(10, 20, more=port)})
+    repo = site.remote.person
+    repo.git("reset", "--hard", "main")
+    await site.change_main({ACCESS: site.read(ACCESS).replace("driftPolicy: report", "driftPolicy: revert")})
+    repo.git("reset", "--hard", "main")
+    site.commit({DATA: build_data(10, more=port)})
+
+    assert (await site.check_pull()).commit
+    assert site.report.network.adds_hold
+    site.pull_branch()
+    apply_patch(site.forge.comments[1], repo.path)
+    signed = site.commit({})
+    await site.check_pull()
+    site.approve()
+    await site.check_pull()
+
+    assert (site.report.network.is_held, site.report.consents.count) == (False, 0)
+    assert (site.status_of(signed)[0], len(site.git.pushes)) == ("success", 1)
 
 
 def test_a_value_is_never_cut(tmp_path):
