@@ -219,6 +219,28 @@ def test_without_a_record_a_removed_value_is_named_only_where_a_switch_still_has
 
 
 @pytest.mark.slow
+def test_a_removed_value_is_named_when_a_switch_is_enforced_again_in_a_rebuilt_cluster(site):
+    site.commit(core=f"ntp server {SERVER}")
+    site.run("follow")
+    site.run("pause", "core", "--reason", "night")
+    site.commit(core=f"no ntp server {SERVER}")
+    site.set_drift_policy("core", "report")
+    site.git("commit", "-S", "-a", "-m", "Only compare core")
+    site.list_waits()
+    site.system.stop_manager()
+    site.lose_records()
+    site.lose_copies()
+    site.delete(*SWITCHES)
+    site.system.start_manager()
+    site.system.wait(30)
+    site.run("resume", "core", "--yes")
+    site.list_waits()
+
+    site.git("revert", "-S", "--no-edit", "HEAD")
+    assert (site.list_waits(), site.list_with_server(SERVER)) == ({"core": "Restored"}, {"core"})
+
+
+@pytest.mark.slow
 def test_the_record_is_made_from_the_status_and_follows_a_rename_and_a_retirement(site):
     site.system.stop_manager()
     site.lose_records()

@@ -6,8 +6,9 @@ from itertools import islice
 from typing import Any, Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_EARLIER_COMMITS
-from gitops_ctl.core.json_value import get_int, get_str
+from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.core.lru import LruCache
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339
@@ -57,6 +58,15 @@ class EarlierObjects:
 
         return self._ask(revision, ("existed", version, config.created), ask)
 
+    def was_enforced(self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig) -> bool:
+        """Return True if an earlier spec of a configuration was enforced on its chassis."""
+        version = get_version(config, declared)
+
+        def ask(files: NetworkFiles) -> bool:
+            return any(_list_enforced_versions(files, version, revision.commit))
+
+        return self._ask(revision, ("enforced", version), ask)
+
     def list_changes(
         self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig
     ) -> ChangesSinceRecord:
@@ -66,6 +76,7 @@ class EarlierObjects:
         """
         version = get_version(config, declared)
         base = config.base_commit
+        sibling_keys = (config.grant.sibling_keys or ()) if config.grant else ()
 
         def compare(files: NetworkFiles) -> ChangesSinceRecord:
             had = files.find_version(base, version, tree=revision.tree) if base else None
@@ -78,10 +89,10 @@ class EarlierObjects:
             is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
 
             earlier = islice(_list_enforced_versions(files, version, revision.commit), MAX_EARLIER_COMMITS)
-            removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version)
+            removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version, sibling_keys)
             return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)))
 
-        return self._ask(revision, ("changes", version, base), compare)
+        return self._ask(revision, ("changes", version, base, sibling_keys), compare)
 
     def _ask[T](self, revision: AcceptedRevision, question: Hashable, read: Callable[[NetworkFiles], T]) -> T:
         key = (revision.source, revision.commit, question)
@@ -123,7 +134,7 @@ def _has_earlier_spec(
 
 
 def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit: str) -> Iterator[ConfigVersion]:
-    """Yield the enforced versions before the one of `commit`, newest first. The others never owned a value."""
+    """Yield the enforced specs of the same chassis before the one of `commit`, newest first. Others owned nothing."""
     for _ in range(_MAX_COMMITS_READ):
         links = files.store.links(commit)
         if not links.parents or not files.store.contains(links.parents[0]):
@@ -135,19 +146,26 @@ def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit:
         earlier = files.find_version(commit, version, tree=links.tree)
         if earlier is None:
             return
-        version = earlier
-        if get_str(files.read_object(version), "spec", "driftPolicy") == "revert":
+        old = get_object(files.read_object(earlier), "spec")
+        new = get_object(files.read_object(version), "spec")
+        if get_int(old, "deviceRef", "replacement") != get_int(new, "deviceRef", "replacement"):
+            return
+
+        # The commits before a rename have the former name of the device too.
+        version = earlier._replace(device=get_str(old, "deviceRef", "name"))
+        if old != new and get_str(old, "driftPolicy") == "revert":
             yield version
 
 
 def _list_removed(
-    files: NetworkFiles, earlier: Collection[ConfigVersion], version: ConfigVersion
+    files: NetworkFiles, earlier: Collection[ConfigVersion], version: ConfigVersion, sibling_keys: Collection[str]
 ) -> Iterator[RemovedValue]:
-    """Yield the values of the earlier versions that `version` no longer mentions."""
+    """Yield the values of the earlier versions that `version` no longer mentions, and no other object has taken."""
     if not earlier:
         return
 
     # These load the YANG engine, which a manager seldom needs.
+    from gitops_ctl.devices.config.explain.device_data import parse_trail  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.drift_diff import DriftReader  # noqa: PLC0415
@@ -161,6 +179,8 @@ def _list_removed(
         for diff in compare_fleets([old], [new], valid_files={new.file}):
             for change in diff.changes:
                 # With a pointer, the data says that the node must be absent, and the plan shows it.
-                if change.operation == "remove" and not change.pointer:
+                if change.operation == "remove" and not change.pointer and change.key not in sibling_keys:
                     key = reader.name_place(change.path, value=change.observed)
-                    yield RemovedValue(format_key(key), hash_node_path(change.path))
+                    trail = () if REDACTED in change.path else parse_trail(change.path, new.profile)
+                    path = tuple(node.node_id for node in trail)
+                    yield RemovedValue(format_key(key), hash_node_path(path) if path else "")

@@ -105,8 +105,7 @@ class RecordKeeper:
 
         grant = config.grant
         is_new = lacks_status(config) and (grant is None or grant.commit is None)
-        # A person reviews the plan of a device that is only compared before enforcing it.
-        if is_new and declaration.drift_policy != "report":
+        if is_new:
             return self._judge_without_record
 
         is_released = grant is not None and (grant.restore, grant.commit) == ("Released", declaration.commit)
@@ -116,7 +115,12 @@ class RecordKeeper:
 
     def _judge_without_record(self, config: ConfigState, declaration: DeclaredConfig) -> ConfigState:
         revision = self._deps.revisions.get(declaration.source) if declaration.source else None
-        if revision is None or self._deps.earlier_objects.may_have_existed(revision, config, declaration):
+        git = self._deps.earlier_objects
+        if declaration.drift_policy == "report":
+            # A person reviews its plan before enforcing it, but that shows nothing of what an earlier object owned.
+            if revision is None or git.was_enforced(revision, config, declaration):
+                config = mark_resumed(config, is_same_chassis=True)
+        elif revision is None or git.may_have_existed(revision, config, declaration):
             config = replace(mark_resumed(config, is_same_chassis=True), is_base_unknown=True)
         return self._judge_without_ownership(config, declaration) if config.resumes == "Owner" else config
 

@@ -20,17 +20,17 @@ from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
-from gitops_ctl.devices.config.explain.lost_secrets import describe_lost_secrets, name_lost_secrets
 from gitops_ctl.devices.config.model import digest_write
 from gitops_ctl.devices.config.objects import list_signed_entries
-from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
+from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.removals import list_done, list_due, render_removals
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps, ReversePlanner, UndoSteps
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison, is_incomparable, risks_access
 from gitops_ctl.devices.config.worker.decision import find_write_blocker
 from gitops_ctl.devices.config.worker.lockouts import ManagementRead, list_plan_risks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlannedConfig, build_blocker, limit_notes
-from gitops_ctl.devices.config.worker.secret_refs import SecretValues, list_secret_blockers
+from gitops_ctl.devices.config.worker.plan_summary import is_written, summarize_plan
+from gitops_ctl.devices.config.worker.secret_refs import SecretValues
 from gitops_ctl.devices.config.worker.secret_values import (
     TrackedValues,
     compare_values,
@@ -43,14 +43,14 @@ from gitops_ctl.devices.config.worker.status import list_unsent_blocks
 from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.undeclared import DeclaredPaths, find_declared, list_undeclared
 from gitops_ctl.devices.config.worker.undo import UndoRecord
-from gitops_ctl.devices.config.worker.value_names import describe_unlisted_foreign, is_accepted
+from gitops_ctl.devices.config.worker.value_names import is_accepted
 from gitops_ctl.devices.drivers.base import LockoutFinder
 from gitops_ctl.devices.drivers.lockouts import describe_lockout
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.section_parser import SectionParser
 from gitops_ctl.devices.yang.lists.foreign import ListPolicy, plan_foreign_entries
 from gitops_ctl.devices.yang.lists.given_up import note_given_up, retry_all, retry_changed_lists
-from gitops_ctl.devices.yang.partial.losses import describe_losses, guard_plan
+from gitops_ctl.devices.yang.partial.losses import guard_plan
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.community_claims import claim_communities, select_former_claims
 from gitops_ctl.devices.yang.plan.diff import settle_ownership
@@ -278,7 +278,7 @@ class ConfigPlanner:
             consents.append("ManagementChange")
 
         # A save that is still due from the last write is a write too, so the plan announces it even without changes.
-        is_written = comparison.changes or comparison.cli or self._store.status.unsaved
+        has_write = comparison.changes or comparison.cli or self._store.status.unsaved
         return PublishedPlan(
             generation=self._store.generation,
             digest=comparison.digest,
@@ -290,7 +290,7 @@ class ConfigPlanner:
             restored=sum(change.restores for change in comparison.changes) or None,
             consents_needed=tuple(consents),
             harmless=self._is_harmless(comparison) or None,
-            saves_startup=bool(is_written and self._store.spec.write_startup and self._profile.dialect.has_startup)
+            saves_startup=bool(has_write and self._store.spec.write_startup and self._profile.dialect.has_startup)
             or None,
             new_secrets=(list_new_values(self.compare_secret_values()) or None) if comparison.changes else None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
@@ -483,46 +483,23 @@ class ConfigPlanner:
         return release_keys(ownership, self._store.sibling_keys - self._store.inline.keys())
 
     def _summarize(self, plan: ConfigPlan) -> PlanSummary:
-        store = self._store
-        profile = self._profile
-        secrets = list_secret_blockers(plan, profile.dialect, store.spec.secret_refs)
-        unwritable = self._driver.list_unwritable(plan.edit, profile)
-        incomplete = [describe_losses(plan.losses)] if plan.losses else []
-        is_written = not all(change.is_unchanged_type for change in plan.changes)
-
-        # The steps depend on the values, and a plan with an unread Secret has placeholders for some.
-        notes = () if self.unread_secrets else profile.dialect.describe_steps(plan)
-        foreign_notes, names_all_foreign = describe_unlisted_foreign(plan)
-        lost_secrets = tuple(map(self.mask.redact_referenced, name_lost_secrets(plan, profile)))
-        secret_notes = [describe_lost_secrets(lost_secrets)] if lost_secrets else []
-
+        summary = summarize_plan(
+            plan,
+            self._driver,
+            self._profile,
+            self.mask,
+            secret_refs=self._store.spec.secret_refs,
+            has_unread_secrets=bool(self.unread_secrets),
+        )
         adopted = None
-        if not is_written:
+        if not is_written(plan):
             settled = msgspec.structs.replace(settle_ownership(plan, plan.observed), lists=dict(plan.lists))
             adopted = self._encode_ownership(self._mark_removals_done(settled, earlier=plan.previous_ownership))
-
-        return PlanSummary(
-            changes=plan.changes,
-            digest=plan.digest,
-            owned_entries=plan.owned_entries,
-            removed_entries=plan.removed_entries,
-            is_mass_removal=plan.is_mass_removal,
-            retained=plan.retained,
-            rewritten=plan.rewritten,
-            unverified=plan.unverified,
-            blockers=(
-                *((item.reason, item.message) for item in secrets),
-                *((ConfigReason.CONFIGURATION_INVALID.value, text) for text in unwritable),
-                *((ConfigReason.ENTRY_INCOMPLETE.value, text) for text in incomplete),
-            ),
+        return msgspec.structs.replace(
+            summary,
             overridden=tuple(self._render().overridden),
-            lost_secrets=lost_secrets,
-            resends=self._driver.list_resends(plan) if is_written else [],
-            held=plan.held,
-            list_ids=tuple(list_id for list_id, record in plan.lists.items() if record.is_whole and names_all_foreign),
-            notes=limit_notes([self.mask.redact_referenced(note) for note in (*secret_notes, *foreign_notes, *notes)]),
             pending_length=len(self._encode_ownership(plan.pending_ownership)) if plan.changes else 0,
-            adopted=None if adopted == store.status.ownership else adopted,
+            adopted=None if adopted == self._store.status.ownership else adopted,
         )
 
     def _read_ownership(self) -> Ownership:
