@@ -72,6 +72,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         notes=[line for line in (*preview.caveats, *unknown, *preview.schedule) if line],
         problems=[
             *problems,
+            *preview.problems,
             *list_unsafe_edits(changed),
             *list_missing_answers(change.store, changed, change.history.tip),
             *list_broken_groups(change.store, changed),

@@ -10,6 +10,7 @@ from gitops_ctl.devices.config.validation.documents import (
     compare_specs,
     find_device_reference,
 )
+from gitops_ctl.devices.config.validation.stages import EMPTY_STAGE_RULE
 from gitops_ctl.documents.redaction import register_spec_comparison
 from gitops_ctl.documents.rules.document_rules import register_check
 from gitops_ctl.documents.rules.references import register_references
@@ -30,6 +31,7 @@ def register() -> None:
         register_health(kind, assess_config_health)
     for kind in DEVICE_CONFIG_KINDS[1:]:
         register_set_rule(f"{kind.kind}-name", build_name_rule(kind))
+    register_set_rule("empty-stages", EMPTY_STAGE_RULE)
 
 
 def assess_config_health(obj: JsonObject) -> ObjectHealth:

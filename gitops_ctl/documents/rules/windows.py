@@ -18,6 +18,8 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _MAX_STEPS: Final = 100
 """Window boundaries to follow in search of the next opening."""
+_MAX_OPENINGS: Final = 750
+"""Openings to try in search of a common one. Two nightly windows take that many for a year."""
 
 _WEEKEND: Final = "; a range must ascend, so write SAT,SUN or 6-7 for a weekend"
 _NEVER: Final = datetime.max.replace(tzinfo=UTC)
@@ -96,6 +98,19 @@ def find_closing(windows: Sequence[JsonObject], start: datetime, end: datetime) 
         if (state := evaluate_windows(windows, now=moment)).closed:
             return moment
         moment = state.changes_at
+    return None
+
+
+def find_common_opening(schedules: Sequence[Sequence[JsonObject]], now: datetime) -> datetime | None:
+    """Return the first time from `now` at which each of several lists of windows allows writes, or None."""
+    moment = now
+    for _ in range(_MAX_OPENINGS):
+        closed = [state for windows in schedules if (state := evaluate_windows(windows, now=moment)).closed]
+        if not closed:
+            return moment
+        if any(state.opens_at is None for state in closed):
+            break
+        moment = max(state.opens_at for state in closed if state.opens_at)
     return None
 
 

@@ -23,7 +23,9 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_list, get_object
 from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
+from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_configs, load_syncs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
@@ -44,10 +46,14 @@ from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import WriteWindow, read_hostname
 from gitops_ctl.devices.config.outages.consent import has_window_consent
+from gitops_ctl.devices.config.outages.files import DeviceSummary, NetworkFiles
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import WriteWait
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
+from gitops_ctl.devices.config.stage_history import is_return
 from gitops_ctl.devices.config.unsaved import describe_unsaved
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
@@ -55,6 +61,7 @@ from gitops_ctl.workflows.changes.consents import apply_consents, list_due_conse
 from gitops_ctl.workflows.changes.groups import list_group_members, list_group_obstacles
 from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.spec_history import load_histories
+from gitops_ctl.workflows.changes.stage_text import describe_stages, list_unwritable_groups
 from gitops_ctl.workflows.changes.statuses import SyncLimits
 from gitops_ctl.workflows.changes.sync_order import describe_dependent
 from gitops_ctl.workflows.changes.waits import DraftWrite, plan_waits
@@ -83,6 +90,8 @@ class WaveForecast:
         blocked: the same once the windows are open.
         closed: by device, when the closed window opens. These devices are in `changes` only if no other is.
         paused: by device, its pause or suspension with the command that ends it, or the Sync for which its Sync waits.
+        stages: lines with the stages that the commit takes.
+        problems: an error for each group that would never be written.
         fleet: None if there are no waves to show.
     """
 
@@ -91,6 +100,8 @@ class WaveForecast:
     blocked: Mapping[NamespacedName, str]
     closed: Mapping[NamespacedName, str]
     paused: Mapping[NamespacedName, str]
+    stages: Sequence[str] = ()
+    problems: Sequence[Diagnostic] = ()
     fleet: PacedFleet | None = None
     waves: Sequence[Sequence[NamespacedName]] = ()
     total_s: int = 0
@@ -287,7 +298,7 @@ def describe_waiting_write(diff: DeviceDiff, live: LiveConfig) -> list[str]:
 
 
 def forecast_waves(
-    store: ObjectStore,
+    files: NetworkFiles,
     changed: ChangedSpecs,
     enforced: Mapping[NamespacedName, DeclaredSpec],
     diffs: Sequence[DeviceDiff],
@@ -300,6 +311,7 @@ def forecast_waves(
     """
     if view.error:
         return None
+    store = files.store
     now = SystemClock().wall()
     devices = _index_devices(changed.devices_after, "")
     syncs = {
@@ -322,23 +334,28 @@ def forecast_waves(
         live_device = view.devices.get(key, EMPTY)
         sync = get_owning_sync(write.config) or get_owning_sync(live_device)  # a new one gets that of its device
         is_kept = key not in enforced or write.new.id in changed.kept
+        version = _find_version(store, changed, write.new) if limits.stages.get(sync) else None
+        labelled = _apply_labels(live_device, files.find_device(version, tree=changed.tree) if version else None)
         drafted = DraftWrite(
             key=key,
             write=write,
             change=_build_change(device, write, order.get(device)),
-            window=limits.find(device, sync, live_device),
+            window=limits.find(device, sync, labelled),
             has_window_consent=_has_window_consent(store, changed, write),
             keeps_spec=is_kept and read_device_spec(write.config).content_digest == write.new.content_digest,
             edits_device=_find_drafted(devices, device) is not None or edits[device.name] > 1,
+            stage=limits.find_stage(sync, labelled),
+            is_return=version is not None and is_return(files, version, _list_written(write), tree=changed.tree),
         )
         writes.append(drafted)
         if sync and key in enforced:
             owners[key] = sync
-        if drafted.change and limits.closed.get(sync) and not drafted.has_window_consent:
-            closed[device] = limits.closed[sync]
+        if drafted.change and not drafted.has_window_consent and (opening := limits.describe_closed(sync, labelled)):
+            closed[device] = opening
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
     paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
-    if not changes and not paused:
+    stages = list(describe_stages(writes, now))
+    if not changes and not paused and not stages:
         return None
 
     # Ask what waits now, and what still does once the windows are open.
@@ -353,9 +370,8 @@ def forecast_waves(
     paused = {**dependent, **paused}
 
     due = [change for change in changes if change.device not in waits]
-    forecast = WaveForecast(
-        due or [change for change in changes if change.device not in blocked], waits, blocked, closed, paused
-    )
+    first = due or [change for change in changes if change.device not in blocked]
+    forecast = WaveForecast(first, waits, blocked, closed, paused, stages, list(list_unwritable_groups(writes, now)))
     if view.fleet is None or len(forecast.changes) <= 1:
         return forecast
 
@@ -401,8 +417,25 @@ def _find_drafted(documents: Mapping[NamespacedName, JsonObject], key: Namespace
 
 
 def _apply_windows(live: JsonObject, drafted: JsonObject | None) -> JsonObject:
-    """Return a live Sync with the windows of the draft, because a Sync applies its own document at any time."""
-    return {**live, "spec": {**get_object(live, "spec"), "windows": get_list(drafted or live, "spec", "windows")}}
+    """Return a live Sync with the windows and stages of the draft, because it applies its own document at any time."""
+    limits = {name: get_list(drafted or live, "spec", name) for name in ("windows", "stages")}
+    return {**live, "spec": {**get_object(live, "spec"), **limits}}
+
+
+def _apply_labels(live: JsonObject, declared: DeviceSummary | None) -> JsonObject:
+    """Return a live CiscoDevice with its labels in Git, which decide its stage before the Sync has applied them."""
+    if declared is None:
+        return live
+    return {**live, "metadata": {**get_object(live, "metadata"), "labels": declared.labels}}
+
+
+def _find_version(store: ObjectStore, changed: ChangedSpecs, spec: DeclaredSpec) -> ConfigVersion | None:
+    entry = find_entry(store, changed.tree, spec.file) if spec.file else None
+    return ConfigVersion(spec.file, entry.id, spec.name, spec.device) if entry else None
+
+
+def _list_written(write: PlannedWrite) -> tuple[str, ...]:
+    return read_state(write.config).written_commits if write.config else ()
 
 
 def _apply_order(live: JsonObject, drafted: JsonObject | None) -> JsonObject:

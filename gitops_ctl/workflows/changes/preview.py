@@ -44,6 +44,7 @@ class ChangePreview:
         schedule: lines with the devices that wait, the waves of the others, and the commands for consents.
         network: who loses the network; None if nothing gets worse.
         released: the configurations that it does not change, and whose hold it ends, each with the name of its device.
+        problems: errors that only the forecast finds. `schedule` has them too.
     """
 
     diffs: list[DeviceDiff]
@@ -51,6 +52,7 @@ class ChangePreview:
     schedule: list[str]
     network: NetworkReport | None = None
     released: Mapping[NamespacedName, str] = field(default_factory=dict)
+    problems: Sequence[Diagnostic] = ()
 
 
 def list_wanted(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, str]:
@@ -74,17 +76,20 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     diffs = build_diffs(store, changed, view, namespace, change.updates)
     diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view, released)
 
-    waves = forecast_waves(store, changed, list_enforced(changed, namespace), diffs, view, judged)
+    waves = forecast_waves(change.files, changed, list_enforced(changed, namespace), diffs, view, judged)
     network = change.build_report(judged, diffs, waves.waves if waves else ())
 
     # The report has said which writes an outage holds.
     held = {NamespacedName(draft.namespace, device) for draft in judged for device in draft.held_devices}
     schedule = list(describe_waves(waves, held)) if waves else []
+    problems = waves.problems if waves else ()
+    schedule += (f"Error: {problem.message}; {problem.hint}." for problem in problems)
     schedule += network.describe_order() if network else ()
     schedule += _describe_ended_halts(changed, namespace, view)
     schedule += _describe_consents(diffs)
     diffs = _shorten_vlan_notes(diffs, changed, network) if network else diffs
-    return ChangePreview(diffs, list(_list_caveats(changed, diffs, view, namespace)), schedule, network, released)
+    caveats = list(_list_caveats(changed, diffs, view, namespace))
+    return ChangePreview(diffs, caveats, schedule, network, released, problems)
 
 
 def _shorten_vlan_notes(diffs: list[DeviceDiff], changed: ChangedSpecs, network: NetworkReport) -> list[DeviceDiff]:

@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE, allow_missing
 from gitops_ctl.devices.config.outages.consent import get_consent
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
+from gitops_ctl.documents.rules.stages import Stage, read_stages, select_stage
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
@@ -47,6 +48,21 @@ class SyncLimits:
         self.closed: dict[NamespacedName | None, str] = {
             key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
         }
+        self.stages: dict[NamespacedName | None, list[Stage]] = {key: read_stages(sync) for key, sync in syncs.items()}
+        self._closed_stages = {
+            (key, stage.number): evaluate_windows(stage.windows, now=now).closed
+            for key, stages in self.stages.items()
+            for stage in stages
+        }
+
+    def find_stage(self, sync: NamespacedName | None, device: JsonObject) -> Stage | None:
+        """Return the stage of a CiscoDevice in its configuration's `sync`, or None if that has no stages."""
+        return select_stage(self.stages.get(sync, ()), get_str_map(device, "metadata", "labels"))
+
+    def describe_closed(self, sync: NamespacedName | None, device: JsonObject) -> str:
+        """Say why the windows of a CiscoDevice are closed; "" if they are open."""
+        stage = self.find_stage(sync, device)
+        return self._closed_stages[sync, stage.number] if stage else self.closed.get(sync, "")
 
     def find(self, key: NamespacedName, sync: NamespacedName | None, device: JsonObject) -> WriteWindow:
         """Return whether the configuration's `sync` and that of its CiscoDevice let the device `key` be written."""
@@ -54,7 +70,7 @@ class SyncLimits:
         for owner in (sync, get_owning_sync(device)):
             if owner in self.holds and (hold := self.holds[owner].find(key, self._now, former_name)):
                 return WriteWindow(hold.message, hold_reason=hold.reason)
-        return WriteWindow(self.closed.get(sync, ""))
+        return WriteWindow(self.describe_closed(sync, device))
 
 
 def read_live_status(config: JsonObject) -> SwitchStatus:
@@ -127,9 +143,9 @@ async def _add_limits(client: KubeClient, namespace: str, switches: list[_LiveSw
     syncs = await _fetch_syncs(client, {switch.sync.namespace for switch in switches if switch.sync})
     limits = SyncLimits(syncs, client.clock.wall())
 
-    # The Sync of a CiscoDevice seldom matters, and a fleet has many.
+    # The Sync and the labels of a CiscoDevice seldom matter, and a fleet has many.
     devices: dict[str, JsonObject] = {}
-    if any(hold != SyncHolds() for hold in limits.holds.values()):
+    if any(hold != SyncHolds() for hold in limits.holds.values()) or any(limits.stages.values()):
         listed = await client.collect(DEVICE.path(namespace), keep=lambda device: device, metadata_only=True)
         devices = {get_str(device, "metadata", "name"): device for device in listed.items}
 

@@ -21,20 +21,23 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
+from gitops_ctl.api.cisco.stage_status import StageStatus
 from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_LEAVE_DELETED
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.cached import add_status
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
 from gitops_ctl.devices.config.explain.waves import PendingChange
-from gitops_ctl.devices.config.grant_reasons import GrantReason
+from gitops_ctl.devices.config.grant_reasons import STAGE_REASONS, GrantReason
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold, WriteWindow
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.messages import find_blocker
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.config.wait_reasons import WAITS, Ender, is_about_device, is_ended_by, needs_attention
+from gitops_ctl.documents.rules.stages import Stage
 from gitops_ctl.workflows.changes.groups import list_group_members
 
 _DRAFT: Final = "0" * 40
@@ -52,6 +55,8 @@ class DraftWrite:
         window: what its live Syncs and the draft's say, apart from a consent to ignore the window.
         keeps_spec: the draft changes only a consent or the CiscoDevice, so the object keeps its generation.
         edits_device: the draft changes its CiscoDevice, or another configuration of that device.
+        stage: None unless its Sync has stages.
+        is_return: it has a stage, and its write only brings back the data from before the last one.
     """
 
     key: NamespacedName
@@ -61,6 +66,8 @@ class DraftWrite:
     has_window_consent: bool
     keeps_spec: bool
     edits_device: bool
+    stage: Stage | None = None
+    is_return: bool = False
 
     @property
     def device(self) -> NamespacedName:
@@ -81,12 +88,19 @@ def plan_waits(
     """
     touched = {*(item.key for item in writes), *unenforced}
     drafted = [_apply_draft(item, touched) for item in writes]
+    holds = {
+        item.key: OutageHold("", reason=outages[item.device], first=_list_first(item))
+        for item in writes
+        if item.device in outages
+    }
     fleet = FleetState(
         configs=[config for config, _ in drafted],
         declarations={config.key: declaration for config, declaration in drafted},
         devices={item.device: _read_device(item.write) for item in writes if item.write.device},
         windows={item.key: item.window for item in writes},
-        outages={item.key: OutageHold("", reason=outages[item.device]) for item in writes if item.device in outages},
+        outages=dict(_list_carried_holds(writes, now)) | holds,
+        stages={item.key: item.stage for item in writes if item.stage},
+        returning={item.key for item in writes if item.is_return},
         policy=None,
         now=now,
     )
@@ -100,10 +114,33 @@ def plan_waits(
             if reasons and item.key not in fleet.outages:
                 is_blocked = any(map(needs_attention, reasons))
                 reason = GrantReason.OTHER_WRITE_BLOCKED if is_blocked else GrantReason.OTHER_WRITE_FIRST
-                behind[item.key] = OutageHold("", reason=reason)
+                behind[item.key] = OutageHold("", reason=reason, first=_list_first(item))
         if not behind:
             return {item.device: waits[item.device] for item in writes if item.change and item.device in waits}
         fleet = replace(fleet, outages={**fleet.outages, **behind})
+
+
+def _list_first(item: DraftWrite) -> tuple[str, ...]:
+    return tuple(device.name for device in item.change.after) if item.change else ()
+
+
+def find_carried_wait(item: DraftWrite, now: datetime) -> StageStatus | None:
+    """Return the stage in the last grant, if the write would carry the change that waits there."""
+    grant = view_config(item.write.config).status.grant
+    stage = grant.stage if grant else None
+    if stage is None or not stage.waits_for or not (item.stage and item.change) or item.has_window_consent:
+        return None
+    is_over = stage.not_before is not None and from_rfc3339(stage.not_before) <= now
+    return None if is_over or (item.is_return and stage.commit) else stage
+
+
+def _list_carried_holds(writes: Sequence[DraftWrite], now: datetime) -> Iterator[tuple[NamespacedName, OutageHold]]:
+    """Yield the waits for devices of earlier stages that the draft does not touch, and the planner so cannot see."""
+    touched = {item.device.name for item in writes}
+    for item in writes:
+        if (wait := find_carried_wait(item, now)) and wait.waits_for not in touched:
+            reason = get_str(item.write.config, "status", "grant", "reason")
+            yield item.key, OutageHold("", reason=reason if reason in STAGE_REASONS else GrantReason.STAGE_PENDING)
 
 
 def _list_waits(fleet: FleetState) -> Iterator[tuple[NamespacedName, str]]:
@@ -152,9 +189,9 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
     grant = live.current_grant
     live_commit = grant.commit if grant else None
 
-    # Outside its window, a Sync does not apply a new spec.
+    # Outside its window, a Sync does not apply a new spec, unless it has stages.
     is_closed = bool(item.window.closed) and not item.window.hold_reason and not item.has_window_consent
-    is_outdated = is_closed and live_commit is not None and not item.keeps_spec
+    is_outdated = is_closed and live_commit is not None and not item.keeps_spec and item.stage is None
     generation = live.generation if item.keeps_spec or is_outdated else live.generation + 1
 
     config = replace(

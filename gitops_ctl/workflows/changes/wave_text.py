@@ -32,9 +32,12 @@ def describe_waves(forecast: WaveForecast, held: Collection[NamespacedName] = ()
     blocked = {
         device: reason
         for device, reason in forecast.blocked.items()
-        if device not in held or reason != GrantReason.CONSENT_REQUIRED
+        if (device not in held or reason != GrantReason.CONSENT_REQUIRED) and reason != GrantReason.STAGE_PENDING
     }
-    if blocked or forecast.closed or forecast.paused or (forecast.changes and (forecast.blocked or forecast.fleet)):
+    if forecast.stages:
+        yield ""
+        yield from forecast.stages
+    elif blocked or forecast.closed or forecast.paused or (forecast.changes and (forecast.blocked or forecast.fleet)):
         yield ""
     causes = {device: _describe_wait(reason, forecast.paused.get(device)) for device, reason in blocked.items()}
     for cause, names in _group_devices(causes).items():
@@ -46,11 +49,13 @@ def describe_waves(forecast: WaveForecast, held: Collection[NamespacedName] = ()
         yield f"The window is closed for {format_list(names)}: {opening}."
 
     is_later = any(change.device in forecast.closed for change in forecast.changes)
+    has_later_stage = GrantReason.STAGE_PENDING in forecast.blocked.values()
     if fleet := forecast.fleet:
-        yield from _list_waves(forecast, fleet, when="Once it opens, " if is_later else "")
+        first = "First, " if has_later_stage else ""
+        yield from _list_waves(forecast, fleet, when="Once it opens, " if is_later else first)
         if fleet.setting and fleet.limit > 1:
             yield from _describe_spacing(fleet, forecast.changes)
-    elif forecast.changes and (forecast.blocked or forecast.closed) and not is_later:
+    elif forecast.changes and (forecast.blocked or forecast.closed) and not (is_later or forecast.stages):
         yield f"The commit is written only to {format_list(sort_names(change.device.name for change in forecast.changes))}."
 
 

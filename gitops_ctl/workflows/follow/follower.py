@@ -71,6 +71,7 @@ from gitops_ctl.workflows.follow.steps import (
     get_settle_s,
     get_target_namespace,
     is_finished,
+    mark_stage_waits,
     mark_window_waits,
 )
 from gitops_ctl.workflows.status.objects import fetch_live_objects
@@ -395,6 +396,9 @@ class CommitFollower:
         passage = CommitPassage(self._commit, later, syncs, partial(self._is_fresh, SYNC), self._owners)
         assessment = assess_scope(scope, passage, configs, live, devices)
         steps = [step for step in assessment.list_steps() if not _is_migrating(step, live, self._steered)]
+        return mark_stage_waits(self._mark_windows(steps, syncs), configs.values(), self._find_end())
+
+    def _mark_windows(self, steps: list[FollowStep], syncs: Sequence[Sync]) -> list[FollowStep]:
         if self._opens_too_late(syncs):
             return mark_window_waits(steps)
         if any(sync.spec.windows for sync in syncs):
@@ -411,10 +415,14 @@ class CommitFollower:
         namespaces = (named | set(map(get_target_namespace, syncs if changed.rendering else ()))) - {""}
         return await fetch_live_objects(self._client, *sorted(namespaces), kinds=changed.list_kinds())
 
+    def _find_end(self) -> datetime:
+        clock = self._client.clock
+        return clock.wall() + timedelta(seconds=min(self._deadline_s - clock.boot_s(), _LONGEST_WAIT_S))
+
     def _opens_too_late(self, syncs: Sequence[Sync]) -> bool:
         """Return True if some Syncs are outside their maintenance windows, and none of those opens by the timeout."""
         now = self._client.clock.wall()
-        end = now + timedelta(seconds=min(self._deadline_s - self._client.clock.boot_s(), _LONGEST_WAIT_S))
+        end = self._find_end()
         states = (evaluate_windows(list(map(get_json, sync.spec.windows)), now=now) for sync in syncs)
         closed = [state for state in states if state.closed]
         return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)

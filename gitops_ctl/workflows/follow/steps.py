@@ -3,6 +3,7 @@
 import enum
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.fields import ConditionEntry
@@ -13,7 +14,9 @@ from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
-from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_time
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
 from gitops_ctl.devices.config.explain.live_config import is_present
 from gitops_ctl.devices.config.explain.progress import ConfigProgress
 from gitops_ctl.devices.config.grant_reasons import GrantReason
@@ -34,6 +37,7 @@ _UNFINISHED_REASONS: Final = tuple(
     code.reason for code in (ErrorCode.HEALTH_CHECK_FAILED, ErrorCode.PRUNE_BLOCKED, ErrorCode.PRUNE_FAILED)
 )
 """A Sync has applied its revision, and the plain objects are still not as Git says."""
+_WAITS_FOR_DEVICE: Final = (GrantReason.STAGE_PENDING, GrantReason.OTHER_WRITE_FIRST, GrantReason.GROUP_PENDING)
 
 
 class FollowReason(enum.StrEnum):
@@ -65,7 +69,7 @@ class FollowStep:
 
     Attributes:
         is_reached: False for a device whose Sync has not applied the commit yet.
-        awaits_window: it waits for a maintenance window that opens only after the timeout.
+        awaits_window: it waits for a window that opens, or a soak that ends, only after the timeout.
         other_steps: what the user can do instead of `next_step`.
         named_steps: those of all these whose command the message has too.
         is_object: the commit changes this object, and its job has assessed it.
@@ -266,6 +270,26 @@ def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
     """
     reason = ErrorCode.WINDOW_CLOSED.reason
     return [replace(step, awaits_window=(step.stage, step.reason) == (CommitStage.WAITING, reason)) for step in steps]
+
+
+def mark_stage_waits(steps: Sequence[FollowStep], configs: Iterable[JsonObject], end: datetime) -> list[FollowStep]:
+    """Return the steps with `awaits_window` set on the devices of stages that cannot be written before `end`."""
+    stages = {NamespacedName.from_object(item): get_object(item, "status", "grant", "stage") for item in configs}
+
+    def get_stage(step: FollowStep) -> JsonObject:
+        is_waiting = step.is_device and step.stage is CommitStage.WAITING
+        return stages.get(NamespacedName(step.namespace, step.name), EMPTY) if is_waiting else EMPTY
+
+    def is_late(step: FollowStep) -> bool:
+        not_before = get_time(get_stage(step), "notBefore")
+        return not_before is not None and not_before > end
+
+    # Those that wait for a late device are late too, once nothing else moves.
+    late = set(filter(is_late, steps))
+    others = {step for step in steps if step.is_device and not step.stage.is_final} - late
+    if late and all(get_stage(step) and step.reason in _WAITS_FOR_DEVICE for step in others):
+        late |= others
+    return [replace(step, awaits_window=step in late) if get_stage(step) else step for step in steps]
 
 
 def get_settle_s(*steps: FollowStep) -> float:

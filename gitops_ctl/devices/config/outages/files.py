@@ -10,6 +10,7 @@ from msgspec import Struct, field
 
 from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.repository.file_history import list_file_commits
 from gitops_ctl.core.repository.store import ObjectStore
@@ -57,6 +58,7 @@ class DeviceSummary(Struct, frozen=True):
     namespace: str
     name: str
     facts: HiddenFacts | None
+    labels: dict[str, str]
 
 
 class FileSummary(Struct, frozen=True, omit_defaults=True, gc=False):
@@ -141,9 +143,13 @@ class NetworkFiles(SwitchVersions):
         return add_facts(switch, facts) if switch is not None else None
 
     def _find_facts(self, version: ConfigVersion, commit: str) -> HiddenFacts | None:
-        """A repository may have one name for several clusters. The CiscoDevice in the nearest file then counts."""
-        if commit not in self._devices:
-            self._devices[commit] = self._index_devices(commit)
+        device = self.find_device(version, tree=self.find_tree(commit))
+        return device.facts if device else NO_FACTS
+
+    def find_device(self, version: ConfigVersion, *, tree: str) -> DeviceSummary | None:
+        """Return a configuration's CiscoDevice. If several clusters have its name, the one in the nearest file counts."""
+        if tree not in self._devices:
+            self._devices[tree] = self._index_devices(tree)
         configs = self.summarize(version.path, version.blob).configs
         namespace = next((item.namespace for item in configs if item.name == version.name), "")
 
@@ -151,14 +157,14 @@ class NetworkFiles(SwitchVersions):
             path, device = found
             return device.namespace == namespace, len(posixpath.commonpath([path, version.path]))
 
-        candidates = self._devices[commit].get(version.device)
-        return max(candidates, key=rank)[1].facts if candidates else NO_FACTS
+        candidates = self._devices[tree].get(version.device)
+        return max(candidates, key=rank)[1] if candidates else None
 
-    def _index_devices(self, commit: str) -> Mapping[str, Sequence[tuple[str, DeviceSummary]]]:
-        """Return the CiscoDevices of a commit by their name, each with its path."""
+    def _index_devices(self, tree: str) -> Mapping[str, Sequence[tuple[str, DeviceSummary]]]:
+        """Return the CiscoDevices of a tree by their name, each with its path."""
         by_name = defaultdict(list)
         by_blob = {}
-        for entry in walk_tree(self.store, self.find_tree(commit)):
+        for entry in walk_tree(self.store, tree):
             if not stat.S_ISREG(entry.mode) or not is_document_name(entry.path):
                 continue
             summary = self.summaries.get(entry.id)
@@ -428,7 +434,12 @@ def _summarize_config(document: Document) -> ConfigSummary:
 
 def _list_devices(documents: Iterable[Document]) -> tuple[DeviceSummary, ...]:
     devices = (item for item in documents if item.id.kind == DEVICE.gvk.kind)
-    return tuple(DeviceSummary(item.id.namespace, item.id.name, read_declared_facts(item)) for item in devices)
+    return tuple(map(_summarize_device, devices))
+
+
+def _summarize_device(device: Document) -> DeviceSummary:
+    labels = dict(get_str_map(device.tree, "metadata", "labels"))
+    return DeviceSummary(device.id.namespace, device.id.name, read_declared_facts(device), labels)
 
 
 def _get_device(config: Document) -> str:

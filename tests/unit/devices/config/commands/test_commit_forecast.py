@@ -21,6 +21,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.waves import PacedFleet
 from gitops_ctl.devices.config.model import DeviceState
+from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.plan.cabling import INDEPENDENT_SITE
 from gitops_ctl.devices.model.neighbors import Announcement
 from gitops_ctl.trust.checkout import open_checkout
@@ -85,7 +86,9 @@ def forecast(checkout):
             changed = load_changed_specs(store, opened.commit("HEAD~1"), opened.commit("HEAD"))
             diffs = build_diffs(store, changed, view, "", ())
             diffs = add_released_writes(diffs, changed, list_opt_ins(changed, ""), view)
-            return forecast_waves(store, changed, list_enforced(changed, ""), diffs, view)
+            return forecast_waves(
+                NetworkFiles(store, opened.documents), changed, list_enforced(changed, ""), diffs, view
+            )
 
     return run
 
@@ -241,3 +244,43 @@ def test_a_deleted_vlan_is_named_only_by_its_outage_and_its_ports_are_listed(che
     outage, _, rest = done.out.partition("Held:")
     assert ("VLAN 20" in outage, "VLAN 20" in rest + done.err) == (True, False)
     assert "GigabitEthernet1/0/8 (voice)" in rest
+
+
+STAGED = (a_device("a", {"stage": "europe"}), a_device("b", {"stage": "pilot"}))
+
+
+def build_staged_view(status_of_a=None, **windows):
+    stages = [
+        {"name": name, "selector": {"matchLabels": {"stage": name}}, "soak": "2h", "windows": windows.get(name, [])}
+        for name in ("pilot", "europe")
+    ]
+    return build_view(status_of_a, syncs={SYNC: {"spec": {"stages": stages}}})
+
+
+def test_later_stages_wait_by_the_labels_of_the_commit(forecast):
+    result = forecast(build_staged_view(), *STAGED, a_device("c", {"stage": "pilot"}), *map(a_config, "abc"))
+
+    assert result.waits == {A: "StagePending"}
+    assert result.waves == [[B], [C]]
+    assert result.stages == ["Stage pilot: b, c, and then a soak of 2h.", "Stage europe: a."]
+
+
+def test_a_commit_that_still_waits_is_named_if_the_write_would_carry_it(forecast):
+    stage = {"name": "europe", "waitsFor": "b", "commit": "1" * 40}
+    view = build_staged_view({"grant": {"generation": 1, "state": "Waiting", "reason": "StageBlocked", "stage": stage}})
+    result = forecast(view, *STAGED, a_config("a"))
+
+    assert result.waits == {A: "StageBlocked"}
+    assert "1" * 12 in show(result)
+
+
+@pytest.mark.parametrize(("europe_opens", "errors"), [("0 23 * * *", 0), ("0 5 * * *", 1)])
+def test_a_group_takes_the_latest_stage_and_fails_only_if_its_windows_never_overlap(forecast, europe_opens, errors):
+    openings = {"pilot": "0 22 * * *", "europe": europe_opens}
+    windows = {name: [{"kind": "Allow", "schedule": at, "duration": "2h"}] for name, at in openings.items()}
+    members = (a_config(name, checks={"group": {"name": "link", "members": ["a", "b"]}}) for name in "ab")
+    result = forecast(build_staged_view(**windows), *STAGED, *members)
+
+    assert result.stages[0] == "Stage europe: a, b."
+    assert result.blocked == {}
+    assert len(result.problems) == errors
