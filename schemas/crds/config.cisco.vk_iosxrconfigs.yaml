@@ -766,6 +766,12 @@ spec:
                       type: object
                     maxItems: 50
                     type: array
+                  since:
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                    description: When a check first found differences that the worker leaves, as it does under `report`.
                   lastChangedBy:
                     maxLength: 256
                     type: string
@@ -892,6 +898,28 @@ spec:
                 minimum: 0
                 type: integer
                 description: Number of settings that were added or changed by hand, and that Git does not declare. Needs `--history`.
+              lastUndeclaredChange:
+                description: One entry of the device's history, with a change by hand that Git does not declare.
+                properties:
+                  entry:
+                    description: ID of the entry, as in `gitops-ctl nac history`.
+                    maxLength: 256
+                    type: string
+                  at:
+                    description: When the change was recorded.
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  by:
+                    description: The users that the device named, if any.
+                    maxLength: 256
+                    type: string
+                required:
+                - entry
+                - at
+                type: object
+                x-kubernetes-map-type: atomic
               history:
                 description: The last ten writes, newest first. With packed storage, only those back to the newest success.
                 items:
@@ -1382,6 +1410,12 @@ spec:
                           type: boolean
                           description: A sample that it was judged from is missing, so that only a revert or a consent ends
                             it.
+                        since:
+                          format: date-time
+                          maxLength: 35
+                          pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                          description: When it first held this configuration. A later commit does not change that.
                       required:
                       - commits
                       type: object

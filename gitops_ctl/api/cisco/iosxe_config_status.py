@@ -237,6 +237,8 @@ class PendingOutage(Model):
     """The consent that this configuration has to give, if any."""
     lacks_sample: bool | None = None
     """A sample that it was judged from is missing, so that only a revert or a consent ends it."""
+    since: Timestamp | None = None
+    """When it first held this configuration. A later commit does not change that."""
 
 
 class Grant(Model):
@@ -402,6 +404,8 @@ class DriftStatus(Model):
     """Total number of differences and of values that are sent along with them."""
     entries: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
     """At most 50 of them. Secrets are the last to be left out."""
+    since: Timestamp | None = None
+    """When a check first found differences that the worker leaves, as it does under `report`."""
     last_changed_by: Annotated[str, Field(max_length=MAX_USERS_LENGTH)] | None = None
     """The users that the device named for the last change that the worker did not make. Needs `--history`."""
     repairs: Count = 0
@@ -427,6 +431,17 @@ class ForeignEntries(Model):
     """Number of values that these entries have."""
     entries: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
     """At most 50 of those values."""
+
+
+class UndeclaredChange(Model):
+    """One entry of the device's history, with a change by hand that Git does not declare."""
+
+    entry: ShortText
+    """ID of the entry, as in `gitops-ctl nac history`."""
+    at: Timestamp
+    """When the change was recorded."""
+    by: Annotated[str, Field(max_length=MAX_USERS_LENGTH)] = ""
+    """The users that the device named, if any."""
 
 
 class ChangesByHand(Model):
@@ -521,6 +536,7 @@ class IOSXEConfigStatus(Model):
     """Ids of the lists that were compared whole under `report`. The first write removes their foreign entries."""
     undeclared_changes: Count | None = None
     """Number of settings that were added or changed by hand, and that Git does not declare. Needs `--history`."""
+    last_undeclared_change: Annotated[UndeclaredChange, ATOMIC] | None = None
     history: Annotated[tuple[ApplyRecord, ...], Field(max_length=MAX_HISTORY_ENTRIES)] = ()
     """The last ten writes, newest first. With packed storage, only those back to the newest success."""
     earlier_history: Annotated[str, Field(max_length=MAX_EARLIER_HISTORY_LENGTH)] | None = None

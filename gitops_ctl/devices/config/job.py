@@ -6,10 +6,12 @@ from `explain`.
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config_status import UndeclaredChange
 from gitops_ctl.api.fields import DueConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_CERTIFICATE, ANNOTATION_MODEL, ANNOTATION_SITE
 from gitops_ctl.api.summary import ObjectSummary
@@ -22,6 +24,7 @@ from gitops_ctl.core.json_value import (
     JsonObject,
     get_int,
     get_list,
+    get_object,
     get_objects,
     get_str,
 )
@@ -179,7 +182,7 @@ def _list_hidden_outages(config: LiveConfig) -> Iterator[Finding]:
         message = f"commit {commits} would cause an outage{f' ({lost})' if lost else ''}, and stays held"
         revert = build_revert("To take back the commit with the outage:", outage.commits)
         commit = next(iter(outage.commits), "")
-        yield Finding(GrantReason.CONSENT_REQUIRED.value, message, (revert,), commit=commit)
+        yield Finding(GrantReason.CONSENT_REQUIRED.value, message, (revert,), since=outage.since or "", commit=commit)
 
 
 def _has_failed(device: JsonObject) -> bool:
@@ -265,9 +268,20 @@ def find_undeclared_changes(summary: JsonObject) -> Finding | None:
     """
     if not (count := get_int(summary, "undeclaredChanges")):
         return None
-    words = ("nac", "history", get_str(summary, "device"))
-    step = build_cluster_step("To see who changed what:", *words, namespace=get_str(summary, "namespace"))
-    return Finding("UndeclaredChanges", f"{pluralize(count, 'change')} by hand that Git does not declare", (step,))
+    device = get_str(summary, "device")
+    build_step = partial(build_cluster_step, namespace=get_str(summary, "namespace"))
+    last = view_as(UndeclaredChange, get_object(summary, "lastUndeclaredChange"))
+    message = f"{pluralize(count, 'change')} by hand that Git does not declare"
+    if last.by:
+        message += f", made by {last.by}" if count == 1 else f", the last by {last.by}"
+
+    entry = ("--change", last.entry[:12]) if last.entry else ()
+    steps = (
+        build_step("To see who changed what:", "nac", "history", device),
+        build_step("To keep the last one, take it into the data, and commit that:", "nac", "adopt", device, *entry),
+        NextStep("To drop it, undo it on the switch. The controller leaves what Git does not declare."),
+    )
+    return Finding("UndeclaredChanges", message, steps, since=last.at)
 
 
 def format_config_details(summary: JsonObject) -> Iterator[str]:

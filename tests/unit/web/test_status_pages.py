@@ -56,12 +56,15 @@ def record_community(directory, name):
 
 
 async def test_changes_by_hand_that_git_does_not_declare_need_a_person(view, campus):
-    campus.set_status("access-2", undeclaredChanges=2)
+    last = {"entry": "e" * 40, "at": "2026-01-02T03:04:05Z", "by": "night-shift"}
+    campus.set_status("access-2", undeclaredChanges=2, lastUndeclaredChange=last)
     await view.add_all(campus.list_objects())
     for path in ("", "devices/team-a/access-2"):
         page = await view.read(path)
         assert (read_tasks(page), "2 changes" in page, "Nothing needs" in page) == (["UndeclaredChanges"], True, False)
         assert "<code>gitops-ctl nac history access-2 -n team-a " in page
+        assert f"<code>gitops-ctl nac adopt access-2 --change {'e' * 12} -n team-a " in page
+        assert (f'datetime="{last["at"]}"' in page, last["by"] in page) == (True, True)
 
 
 async def test_a_paused_switch_is_not_shown_as_enforced_although_no_write_is_due(view, campus):

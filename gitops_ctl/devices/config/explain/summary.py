@@ -17,6 +17,7 @@ _SHOWN_FIELDS: Final = {
     "plan",
     "outcome",
     "history",
+    "lastUndeclaredChange",
 }
 
 

@@ -8,9 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import (
-    Outcome,
-)
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Outcome
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.api.names import RESOLVED_FILES_STALE, VERDICT_FIELD
 from gitops_ctl.api.view import get_json, view_as
@@ -159,7 +157,7 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     is_reconciling = is_true(get_json(live.status), "Reconciling")
     if obstacle := find_obstacle(live):
         readiness = "False" if needs_attention(grant.wait_reason or reason) else "Unknown"
-        return DeviceVerdict(readiness, obstacle, grant.message.removeprefix(f"{obstacle}: "), grant.since or "")
+        return DeviceVerdict(readiness, obstacle, grant.message.removeprefix(f"{obstacle}: "), _find_wait_start(grant))
     readiness = str(ready.status) or "Unknown"  # a view gives "" for a missing field, whatever its type says
     by_worker = DeviceVerdict(readiness, ready.reason, ready.message, ready.last_transition_time)
     if reason == GrantReason.PLAN_PENDING and ready.status == "False" and not is_reconciling:
@@ -167,6 +165,12 @@ def _assess_grant_and_worker(live: LiveConfig) -> DeviceVerdict:
     if grant.state == "Waiting" or reason == GrantReason.PAUSED:
         return DeviceVerdict("Unknown", reason, grant.message, grant.since or "")
     return _assess_worker(live, by_worker, is_reconciling=is_reconciling) if is_present(ready) else _assess_unread(live)
+
+
+def _find_wait_start(grant: Grant) -> str:
+    """Return since when a write has waited for what its grant names. A later commit renews the grant, but no hold."""
+    held = [item.since for item in grant.pending_outages or () if item.since]
+    return min(held) if held and grant.outage_commits else grant.since or ""
 
 
 def _assess_unread(live: LiveConfig) -> DeviceVerdict:
@@ -178,7 +182,8 @@ def _assess_unread(live: LiveConfig) -> DeviceVerdict:
 def _assess_worker(live: LiveConfig, by_worker: DeviceVerdict, *, is_reconciling: bool) -> DeviceVerdict:
     """Return the readiness by the Ready condition. The worker calls each wait and each step of a write `False`."""
     if by_worker.reason in UNEQUAL_REASONS:
-        return replace(by_worker, ready="False")  # the worker has nothing left to do, but a person has
+        # The worker has nothing left to do, but a person has.
+        return replace(by_worker, ready="False", since=live.drift.since or by_worker.since)
     if by_worker.reason == ConfigReason.GRANT_PENDING and not is_present(live.grant):
         return replace(by_worker, ready="Unknown")  # in a large change, a device gets no grant until its turn
     if not is_reconciling or live.grant.reason not in SLOT_REASONS:
@@ -201,7 +206,7 @@ def _doubt_success(live: LiveConfig, verdict: DeviceVerdict, now: datetime | Non
         message = "the network worker has not reported a check for too long, so the device may have changed"
         return DeviceVerdict("Unknown", DerivedReason.STALE.value, message, status.last_device_check or "")
     if live.drift.total:
-        return replace(verdict, ready=DRIFTED)
+        return replace(verdict, ready=DRIFTED, since=live.drift.since or "")  # Ready has been True for longer
     if live.awaits_save:
         message = "the last write is not saved to startup yet"
         return replace(verdict, ready="Unknown", reason=DerivedReason.NOT_SAVED.value, message=message)

@@ -30,7 +30,7 @@ def list_changed_by_hand(repository: HistoryRepository, device: NamespacedName) 
     by_hand = []
     for entry in reversed(entries):
         if entry.is_outside_change:
-            by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry)))
+            by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry), at=entry.at))
         elif entry.origin.trigger and (entry.origin.users or entry.follows_loss):
             # The worker's own changes are among these. Git declares what it has set, and status what it has removed.
             by_hand.append(EntryEdits(entry.id, entry.origin.users, _read_edits(repository, entry), is_mixed=True))

@@ -1,9 +1,11 @@
 """The changes by hand in a device's history, and which of them the device still has. No I/O."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import NamedTuple
 
+from gitops_ctl.devices.yang.plan.overlay import is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 
 
@@ -22,6 +24,7 @@ class EntryEdits(NamedTuple):
     users: tuple[str, ...]
     edits: Sequence[NodeEdit]
     is_mixed: bool = False
+    at: datetime | None = None
 
 
 class HandEdit(NamedTuple):
@@ -55,6 +58,13 @@ class HandHistory:
         """Return the nodes that a person has added or changed, and that do not have their earlier content again."""
         standing = self._list_standing([entry for entry in self.entries if not entry.is_mixed])
         return [edit.path for edit in select_uppermost(standing) if not edit.is_removal]
+
+    def find_last_entry(self, paths: Collection[NodePath]) -> EntryEdits | None:
+        """Return the newest entry in which a person has edited one of these nodes, or a part of one."""
+        for entry in reversed(self.entries):
+            if not entry.is_mixed and any(is_below(edit.path, paths) for edit in entry.edits):
+                return entry
+        return None
 
     def index_standing(self) -> dict[NodePath, HandEdit]:
         """Return the latest change of each node, if the device still has it."""

@@ -93,7 +93,16 @@ class GrantBuilder:
         if config.resumes and commit is None:
             return config.stored_outages
         hold = self._fleet.outages.get(config.key)
-        return hold.pending if hold else ()
+        if hold is None:
+            return ()
+        return tuple(item.model_copy(update={"since": self._choose_hold_since(config, item)}) for item in hold.pending)
+
+    def _choose_hold_since(self, config: ConfigState, outage: PendingOutage) -> str:
+        """Return when one of an outage's commits first held a configuration, whichever spec that had then."""
+        # Up to 0.7.0, only the grant had a time.
+        granted = (config.grant.since if config.grant else None) or self._now
+        same = (item for item in config.stored_outages if not set(item.commits).isdisjoint(outage.commits))
+        return min((item.since or granted for item in same), default=self._now)
 
     def _choose_since(self, config: ConfigState, decision: GrantDecision) -> str | None:
         """Return when the state and the reason began. That times a slot, and a worker's silence."""

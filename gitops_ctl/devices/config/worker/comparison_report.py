@@ -2,7 +2,12 @@
 
 from dataclasses import dataclass
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_RETAINED_ENTRIES,
+    MAX_USERS_LENGTH,
+    PublishedPlan,
+    UndeclaredChange,
+)
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -44,7 +49,7 @@ class ComparisonReporter:
         Before a write that is no drift repair, that status is not stored now, but with the write's first step.
         """
         store = self._store
-        undeclared = await self._count_undeclared(planner)
+        undeclared, last_undeclared = await self._find_undeclared(planner)
         now = self._clock.wall()
         comparison = planner.hide_secrets(check.comparison)
         decision = check.decision
@@ -70,7 +75,9 @@ class ComparisonReporter:
         )
         status = statuses.set_last_users(status, self._find_last_users(check))
         status = statuses.set_foreign(status, comparison.plan.held)
-        status = status.model_copy(update={"undeclared_changes": undeclared or None})
+        status = status.model_copy(
+            update={"undeclared_changes": undeclared or None, "last_undeclared_change": last_undeclared}
+        )
         if store.spec.drift_policy == "report":
             status = statuses.set_reported_lists(status, comparison.plan.list_ids)
 
@@ -88,15 +95,21 @@ class ComparisonReporter:
         else:
             await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
 
-    async def _count_undeclared(self, planner: ConfigPlanner) -> int | None:
-        """Count the changes by hand that are no drift, because Git does not declare them. That needs the history."""
+    async def _find_undeclared(self, planner: ConfigPlanner) -> tuple[int | None, UndeclaredChange | None]:
+        """Count the changes by hand that Git does not declare, and return the newest too. That needs the history."""
         if self._recorder is None:
-            return None
+            return None, None
         history = await self._recorder.list_changed_by_hand(self._device_name)
         if history is None:
-            return self._store.status.undeclared_changes
+            return self._store.status.undeclared_changes, self._store.status.last_undeclared_change
+
         paths = history.list_added_or_changed()
-        return len(await planner.list_undeclared(paths)) if paths else 0
+        undeclared = await planner.list_undeclared(paths) if paths else []
+        entry = history.find_last_entry(set(undeclared)) if undeclared else None
+        if entry is None or entry.at is None:
+            return len(undeclared), None
+        users = truncate(", ".join(entry.users), limit=MAX_USERS_LENGTH)
+        return len(undeclared), UndeclaredChange(entry=entry.id, at=to_rfc3339(entry.at), by=users)
 
     def _find_last_users(self, check: CheckResult) -> tuple[str, ...] | None:
         """Return the users who last changed a drifted device, according to the history; None if that is not known.

@@ -122,9 +122,20 @@ def set_readiness(
     previous = {"conditions": [condition.to_dict() for condition in status.conditions]}
     merged = merge_conditions(previous, desired=desired, generation=generation, now=now)
     conditions = tuple(ConditionEntry.model_validate(condition) for condition in merged)
-    return status.model_copy(
-        update={"phase": readiness.phase, "conditions": conditions, "observed_generation": generation}
-    )
+    update = {"phase": readiness.phase, "conditions": conditions, "observed_generation": generation}
+    return status.model_copy(update={**update, "drift": _date_drift(status, readiness, now)})
+
+
+def _date_drift(status: IOSXEConfigStatus, readiness: Readiness, now: datetime) -> DriftStatus | None:
+    """Return `status.drift` with the time of differences that stay. Ready remains True for those, so it has none."""
+    drift = status.drift
+    if drift is None or readiness.state != "Ready":
+        return drift
+    if readiness.phase != "Drifted":
+        return drift.model_copy(update={"since": None})
+    # Up to 0.7.0, no time was stored. It is not known for a difference from then.
+    is_known = any((item.type, item.reason) == ("Ready", readiness.reason) for item in status.conditions)
+    return drift if drift.since or is_known else drift.model_copy(update={"since": to_rfc3339(now)})
 
 
 def describe_loss(status: IOSXEConfigStatus, generation: int) -> str:

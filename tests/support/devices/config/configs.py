@@ -92,6 +92,7 @@ def a_full_config() -> dict[str, Any]:
         "foreign": {"ids": ["EDGE 5 0f"], "total": 1, "entries": [{**entry}]},
         "reportedLists": ["0f"],
         "undeclaredChanges": 1,
+        "lastUndeclaredChange": {"entry": "7f1c", "at": MOMENT, "by": "operator"},
         "heldRepair": 2,
         "byHand": {
             "unsaved": ["vlan 30"],
@@ -109,6 +110,7 @@ def a_full_config() -> dict[str, Any]:
         "drift": {
             "total": 1,
             "entries": [entry],
+            "since": MOMENT,
             "lastChangedBy": "operator",
             "repairs": 1,
             "changeDigest": DIGEST,
@@ -157,7 +159,9 @@ def a_full_config() -> dict[str, Any]:
             "baseCommit": "b" * 40,
             "waitsBehind": True,
             "outageCommits": ["a" * 40],
-            "pendingOutages": [{"commits": ["a" * 40], "consent": "access-1:vlan-10", "lacksSample": True}],
+            "pendingOutages": [
+                {"commits": ["a" * 40], "consent": "access-1:vlan-10", "lacksSample": True, "since": MOMENT}
+            ],
             "defaultCheckMode": True,
             "expectedRoutes": [{"address": "0.0.0.0/0", "vrf": "guests", "mayLose": ["access-1"]}],
             "dueConsents": [DUE_CONSENT],

@@ -4,9 +4,13 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.cisco.iosxe_config_status import PendingOutage
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.model import OutageHold, WriteWindow
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT
-from tests.support.devices.config.fleet import FIRST, Fleet, a_policy, key
+from tests.support.devices.config.configs import a_config
+from tests.support.devices.config.fleet import FIRST, SECOND, Fleet, a_policy, key
 
 
 def build_held(names):
@@ -65,3 +69,24 @@ def test_a_worker_of_another_or_an_unknown_release_gets_no_slot_for_a_repair(wor
     fleet = build_held("ab")
     fleet.set_device("a", **worker)
     assert fleet.reconcile() == ["ConsentRequired", "HeldRepair"]
+
+
+def test_a_hold_keeps_its_age_over_a_later_commit_and_another_hold_has_its_own():
+    def hold(commit):
+        fleet.outages = {key("a"): OutageHold("an outage", (commit,), pending=(PendingOutage(commits=(commit,)),))}
+        fleet.reconcile()
+        config = a_config(metadata={"generation": fleet.configs["a"].generation})
+        return judge_device({**config, "status": {"grant": fleet.grant("a").to_dict()}}, now=None).since
+
+    fleet = Fleet("a")
+    began = hold(FIRST)
+    assert began == to_rfc3339(fleet.now)
+
+    fleet.now += timedelta(hours=1)
+    fleet.apply_commit("a", SECOND)
+    assert (hold(FIRST), fleet.grant("a").since) == (began, to_rfc3339(fleet.now))
+
+    writes = fleet.writes
+    fleet.now += timedelta(hours=1)
+    assert (hold(FIRST), fleet.writes) == (began, writes)
+    assert hold(SECOND) == to_rfc3339(fleet.now)

@@ -7,6 +7,8 @@ import pytest
 
 from gitops_ctl.core.errors import BlockedError, Unavailable
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.config.history import repository as repositories
 from gitops_ctl.devices.config.history.model import HistoryDamaged
 from gitops_ctl.devices.config.history.states import StoredState, diff_states
@@ -73,6 +75,33 @@ def test_the_search_index_is_updated_once_after_a_series_of_changes(tmp_path):
         await rig.clock.sleep(30)
         running.cancel()
         assert updated == [KEY]
+
+    run(tmp_path, scenario)
+
+
+def test_drift_on_a_compared_switch_and_an_undeclared_change_have_the_time_of_the_change(tmp_path):
+    async def scenario(rig):
+        rig.set_vlan(10, "users-10")
+        await start(rig, driftPolicy="report")
+        await rig.clock.sleep(600)
+        rig.set_vlan(99, "lab", user="tester")
+        await rig.clock.sleep(600)
+        entry = list_entries(rig)[-1]
+
+        rig.set_vlan(10, "mine", user="night-shift")
+        await rig.wait_for_reason("DriftDetected", within_s=3)
+        drifted = rig.clock.wall()
+        await rig.clock.sleep(600)
+        config = await rig.admin.get(f"{CONFIGS}/{DEVICE}")
+        assert abs((drifted - from_rfc3339(judge_device(config, now=None).since)).total_seconds()) < 5
+        assert config["status"]["lastUndeclaredChange"] == {
+            "entry": entry.id,
+            "at": to_rfc3339(entry.at),
+            "by": "tester",
+        }
+
+        rig.set_vlan(10, "users-10")
+        assert "since" not in (await rig.wait_for_reason("InSync", within_s=3))["drift"]
 
     run(tmp_path, scenario)
 
