@@ -75,6 +75,7 @@ def test_a_commit_soaks_on_the_pilot_over_a_restart_and_then_follows_the_windows
     assert site.list_waits() == {"access-2": "StagePending", "core": "StagePending"}
     stage = site.read_statuses()["access-2"]["grant"]["stage"]
     assert stage["waitsFor"] == "access-1"
+    assert re.search(r"stage +europe\nwindow +open\n", site.system.run("explain", "device/access-2").text)
     started_s = system.loop.time()
     assert stage["notBefore"] in site.run("follow", "--timeout", "120", code=3)
     assert system.loop.time() - started_s < 60
@@ -116,6 +117,7 @@ def test_a_revert_skips_the_soak_and_a_consent_ends_the_wait_for_a_pilot_that_is
     system.wait(120)
     grant = site.read_statuses()["access-2"]["grant"]
     assert grant["reason"] == "StageBlocked"
+    assert "explain device/access-1" in site.system.run("status").text
     site.run(*re.findall(r"`gitops-ctl (.*?)`", grant["message"])[0].split(), code=2)
     site.commit_server("")
     assert site.list_with_server("198.19.0.2") == {"access-2"}
@@ -130,3 +132,35 @@ def test_a_pilot_that_relies_on_a_later_stage_goes_after_it(site):
     site.run("follow")
     written = {name: site.read_statuses()[name]["outcome"]["at"] for name in ("dist-1", "access-1")}
     assert written["dist-1"] < written["access-1"]
+
+
+@pytest.mark.slow
+def test_a_new_secret_and_the_commits_of_a_merged_branch_take_the_stages(site):
+    system = site.system
+    value = system.checkout.parent / "value"
+    site.edit("access-1,access-2", "snmp-server community First-Example RO")
+    key = re.search(r"gitops-ctl secret (\w+)", system.transcript[-1])[1]
+    value.write_text("First-Example")
+    site.run("secret", key, "--value-file", str(value), "--yes")
+    site.commit_server("")
+    system.wait(SOAK_S)
+    assert site.list_waits() == {}
+
+    value.write_text("Second-Example")
+    site.run("secret", key, "--value-file", str(value), "--yes")
+    system.wait(SOAK_S / 2)
+    assert site.list_waits() == {"access-2": "StagePending"}
+    system.wait(SOAK_S)
+    assert site.list_waits() == {}
+    assert site.read_statuses()["access-2"]["history"][0]["trigger"] == "SecretRotation"
+
+    system.stop_manager()
+    site.git("switch", "-c", "change")
+    site.commit_server("198.19.0.1", "access-1")
+    site.commit_server("198.19.0.1", "access-2")
+    site.git("switch", "main")
+    site.git("merge", "--no-ff", "-S", "--no-edit", "change")
+    system.start_manager()
+    system.wait(120)
+    assert site.list_with_server("198.19.0.1") == {"access-1"}
+    assert site.list_waits() == {"access-2": "StagePending"}

@@ -19,6 +19,7 @@ from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.upgrades.explain.standing import RolloutStanding
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
@@ -296,5 +297,7 @@ def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -
     if result is FollowResult.STOPPED and not is_finished(steps):
         verdict = "needs a person, and is still on its way to other devices; `gitops-ctl pause` stops it"
     elif result is FollowResult.TIMED_OUT and is_finished(steps):
-        verdict = "waits for a window that does not open within --timeout; follow it again then"
+        is_staged = any(step.reason == GrantReason.STAGE_PENDING for step in steps)
+        awaited = "a stage that does not start" if is_staged else "a window that does not open"
+        verdict = f"waits for {awaited} within --timeout; follow it again then"
     return f"Commit {commit[:12]} {verdict}.{devices}"

@@ -2,10 +2,12 @@
 
 from datetime import datetime
 
+from gitops_ctl.api.names import CONFIG_GROUP
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.documents.rules.ignored_fields import select_rules
+from gitops_ctl.documents.rules.stages import read_stages
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.sync.apply.field_path import list_field_paths
 from gitops_ctl.sync.desired.waves import ANNOTATION_WAVE
@@ -14,12 +16,13 @@ from gitops_ctl.sync.model import DesiredManifest, DesiredState
 
 
 def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now: datetime) -> dict[str, str]:
-    """Return the window, sync wave, hook, ignored fields and former tools' fields of an object, as text by name.
+    """Return the stage, window, sync wave, hook, ignored fields and former tools' fields of an object, as text by name.
 
     Those that do not apply to the object are omitted.
     """
     spec = get_object(sync, "spec")
-    windows = get_objects(spec, "windows")
+    stage = get_str(live, "status", "grant", "stage", "name") if item.group == CONFIG_GROUP else ""
+    windows = next((own.windows for own in read_stages(sync) if own.name == stage), get_objects(spec, "windows"))
     formers = {*FORMER_MANAGERS, *map(str, get_list(spec, "takeOverFrom"))}
     wave = get_str(live, "metadata", "annotations", ANNOTATION_WAVE, default="0")
     left = [
@@ -29,6 +32,7 @@ def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now
         for path in list_field_paths(get_object(entry, "fieldsV1"))
     ]
     facts = {
+        "stage": stage,
         "window": (evaluate_windows(windows, now=now).closed or "open") if windows else "",
         "syncWave": wave if live and spec.get("syncWaves") else "",
         "hook": hook.describe() if (hook := parse_hook(live)) else "",

@@ -182,7 +182,8 @@ def _judge_plan(config: RotationConfigSummary, user: str, consented: str, *, is_
             command = format_consent_command(plan.consents_needed)
             return LoginState(LoginResult.BLOCKED, f"its plan has other changes too; `{command}` shows and allows them")
         return LoginState(LoginResult.NEEDS_CONSENT, "its plan needs a consent")
-    if grant.reason == GrantReason.WINDOW_CLOSED:
+    is_soaking = grant.stage is not None and grant.stage.not_before is not None
+    if is_soaking or grant.reason in (GrantReason.WINDOW_CLOSED, GrantReason.STAGE_BLOCKED):
         return LoginState(LoginResult.BLOCKED, grant.message)
     return LoginState(LoginResult.WRITING, grant.message or "it waits for its turn")
 

@@ -87,6 +87,10 @@ class DeviceSteps:
                 build_checkout_step("To remove the values from the device:", *words, "remove"),
                 build_checkout_step("To leave them there:", *words, "leave"),
             )
+        if reason == GrantReason.STAGE_BLOCKED and grant.stage:
+            return (
+                self._build_step("To see what holds the earlier stage:", "explain", f"device/{grant.stage.waits_for}"),
+            )
         if grant.outage_commits or reason == GrantReason.OTHER_WRITE_BLOCKED:
             return self._list_for_outage(grant.outage_commits or ())
         missing = set(plan.consents_needed) - {item.type for item in grant.consents if item.digest == digest}

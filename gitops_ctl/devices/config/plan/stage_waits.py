@@ -47,6 +47,8 @@ def find_stage_obstacle(fleet: FleetState, config: ConfigState, decision: GrantD
     reason = decision.reason if decision else ""
     if reason == GrantReason.SUPERSEDED:
         reason = find_wait_reason(fleet, config)
+    if reason == GrantReason.DEVICE_BLOCKED and config.outcome and ends_by_itself(config.outcome.reason):
+        return ""  # such as the lock of another session
     if needs_attention(reason):
         return f"waits with {reason}"
 

@@ -134,10 +134,18 @@ def test_drift_on_the_pilot_is_repaired_at_once_and_starts_the_soak_again(fleet)
 def test_a_pilot_that_stays_different_needs_a_person(fleet):
     fleet.commit("lab1", "eu1")
     fleet.run()
-    fleet.set(name := "lab1", ready_reason="ForeignEntry")
+    fleet.set("lab1", ready_reason="ForeignEntry")
     assert fleet.run(hours=3) == {"eu1": BLOCKED}
-    fleet.set(name, ready_reason="InSync")
+    fleet.set("lab1", ready_reason="InSync")
     assert fleet.run() == {"eu1": PENDING}
+
+
+@pytest.mark.parametrize(("cause", "reason"), [("LockHeld", PENDING), ("SecretMissing", BLOCKED)])
+def test_a_blocked_pilot_needs_a_person_unless_that_passes_by_itself(fleet, cause, reason):
+    fleet.commit("lab1", "eu1")
+    fleet.report("lab1", "Blocked")
+    fleet.set("lab1", outcome=fleet.configs["lab1"].outcome.model_copy(update={"reason": cause}))
+    assert fleet.run()["eu1"] == reason
 
 
 def test_a_soak_counts_while_the_manager_is_down_and_stays_over(fleet):
