@@ -30,6 +30,10 @@ def _source(
     )
 
 
+def _stages(*names: str, **members: str) -> dict[str, Any]:
+    return {"stages": [{"name": name, "selector": {}, **members} for name in names]}
+
+
 def _sync(
     name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *more: dict[str, Any], cel: bool = False
 ) -> Case:
@@ -291,6 +295,9 @@ SYNC_CASES = (
     _sync("drift", {"drift": "Report"}, {"drift": "Ignore"}, "supported values"),
     _sync("devices at once", {"devicesAtOnce": 1}, {"devicesAtOnce": 0}, "greater than or equal to 1"),
     _sync("share of devices", {"devicesAtOnce": "100%"}, {"devicesAtOnce": "101%"}, "should match"),
+    _sync("stage names", _stages("pilot", "europe"), _stages("pilot", "pilot"), "a name of its own", cel=True),
+    _sync("last stage", _stages("other"), _stages("others"), "that no stage selects", cel=True),
+    _sync("soak", _stages("pilot", soak="720h"), _stages("pilot", soak="721h"), "between 0s and 720h", cel=True),
     _sync("document error", {"onDocumentError": "HoldUnit"}, {"onDocumentError": "Fail"}, "supported values"),
     _sync("dry run", {"dryRun": True}, {"dryRun": 1}, "must be of type boolean"),
     _sync("dependencies", {"dependsOn": ["a", "b.c"]}, {"dependsOn": ["A"]}, SHOULD_MATCH),

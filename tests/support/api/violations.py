@@ -114,6 +114,17 @@ def full_objects() -> dict[str, dict[str, Any]]:
         takeOverFrom=["helm"],
         syncWaves=True,
         windows=[{"kind": "Allow", "schedule": "0 22 * * *", "duration": "4h", "timeZone": "Europe/Berlin"}],
+        stages=[
+            {
+                "name": "pilot",
+                "selector": {
+                    "matchLabels": {"site": "lab"},
+                    "matchExpressions": [{"key": "region", "operator": "In", "values": ["eu"]}],
+                },
+                "soak": "2h",
+                "windows": [{"kind": "Allow", "schedule": "0 8 * * *", "duration": "8h", "timeZone": "Europe/Berlin"}],
+            }
+        ],
         healthChecks=[
             {
                 "group": "apps",
