@@ -340,6 +340,7 @@ def test_what_a_device_counts_as_is_kept_and_not_the_device() -> None:
 
 
 @pytest.mark.quick
+@pytest.mark.library("cel-expr-python")
 def test_attack_the_approval_of_one_rollout_is_none_for_another_with_the_same_plan() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

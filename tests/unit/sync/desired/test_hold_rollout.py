@@ -146,6 +146,7 @@ async def test_the_configuration_of_a_spare_waits_until_its_locked_device_is_rep
         assert "deletionTimestamp" in (await site.admin.get(path))["metadata"]
 
 
+@pytest.mark.library("cel-expr-python")
 async def test_a_sync_does_not_retry_at_once_while_a_replaced_device_is_being_deleted(site, monkeypatch):
     monkeypatch.setattr(ssa, "RECREATE_TIMEOUT_S", 0)
     monkeypatch.setattr(state, "RETRY_S", 0)
