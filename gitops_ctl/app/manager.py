@@ -84,7 +84,7 @@ async def run_manager(settings: ManagerSettings) -> int:
         events = EventRecorder(client, instance=settings.identity, require_leader=leader.require)
         metrics = Metrics(requests=lambda: client.calls)
         transport = ChildTransport(keeps_spare=True)
-        spare_check = SpareCheck(SPARE_CHECK_MODULE)
+        spare_check = SpareCheck(SPARE_CHECK_MODULE, client.clock)
         controllers = build_controllers(
             client,
             cache=settings.cache,

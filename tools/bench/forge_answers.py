@@ -131,11 +131,11 @@ def measure_answers(directory: Path, report: Report, *, programs: Sequence[Path]
     loads = []
     with ExitStack() as stack:
         gitea = stack.enter_context(run_gitea(directory / "gitea"))
+        gitea.timeout_s = _TIMEOUT_S
         sides = [stack.enter_context(_open_side(gitea, directory / str(n), path)) for n, path in enumerate(programs)]
-        for side in sides:
-            side.set_up()
-
         threads = stack.enter_context(ThreadPoolExecutor())
+        list(threads.map(Side.set_up, sides))
+
         for number in range(rounds):
             list(threads.map(Side.commit_change, sides, repeat(number)))
             for name, step, interval_s in _STEPS:

@@ -21,6 +21,7 @@ from typing import Final, NamedTuple
 
 import pygit2
 
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused, TransientError
 from gitops_ctl.core.repository.remote.errors import wrap_local_errors
@@ -43,6 +44,8 @@ from gitops_ctl.git.source.verify import has_commits
 _OBJECT: Final = re.compile("[0-9a-f]{40}")
 MAX_REPORT_BYTES: Final = 2**20
 WRITTEN_BYTES: Final = 64 * 2**20
+SPARE_S: Final = 4200.0
+"""How long a spare child waits. An open pull request is checked once an hour, so it ends only if none is open."""
 
 _LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
 
@@ -55,10 +58,12 @@ class _StartedCheck(NamedTuple):
 
 
 class SpareCheck:
-    """Keeps one child of `module` waiting after a check, for the next one. Each child still serves only one request."""
+    """Keeps one child of `module` waiting for the next check. Each child still serves only one request."""
 
-    def __init__(self, module: str) -> None:
+    def __init__(self, module: str, clock: Clock) -> None:
         self.module = module
+        self._clock = clock
+        self._expiry: asyncio.Task[None] | None = None
         self._waiting: _StartedCheck | None = None
         self._is_closed = False
 
@@ -69,6 +74,7 @@ class SpareCheck:
     async def keep(self, started: _StartedCheck) -> None:
         if self.is_wanted:
             self._waiting = started
+            self._expiry = asyncio.create_task(self._expire(), name="end of the spare check")
         else:
             await started.child.close()
 
@@ -76,6 +82,9 @@ class SpareCheck:
         """Hand over the waiting child, if there is one and it is alive."""
         started = self._waiting
         self._waiting = None
+        if self._expiry is not None:
+            self._expiry.cancel()
+            self._expiry = None
         if started is None or started.child.is_alive:
             return started
         await started.child.close()
@@ -84,6 +93,14 @@ class SpareCheck:
     async def close(self) -> None:
         """Stop the waiting child, and keep no more."""
         self._is_closed = True
+        await self._drop()
+
+    async def _expire(self) -> None:
+        await self._clock.sleep(SPARE_S)
+        self._expiry = None
+        await self._drop()
+
+    async def _drop(self) -> None:
         if started := await self.take():
             await started.child.close()
 
@@ -120,6 +137,7 @@ class CheckSandbox:
         """
         started = (await self.spare.take() if self.spare else None) or await self._start(self.module)
         try:
+            await self._start_spare()
             message = encode_request(
                 replace(request, programs=self.list_programs(), remotes=self.remotes, budget=started.budget)
             )
@@ -129,15 +147,17 @@ class CheckSandbox:
         finally:
             await started.child.close()
 
-        if self.spare and self.spare.is_wanted:
-            with suppress(TransientError):  # the next check starts its own, or reports that it cannot
-                await self.spare.keep(await self._start(self.spare.module))
-
         if -output.returncode in _LIMIT_SIGNALS or len(output.stdout) > MAX_REPORT_BYTES:
             return build_error_report(_limit_error("at its memory, time or size limit", request))
         if output.returncode or not output.stdout:
             raise InternalError(f"the pull request check process exited with code {output.returncode}")
         return await asyncio.to_thread(_detect_memory_limit, decode_report(output.stdout), request)
+
+    async def _start_spare(self) -> None:
+        """Let the next child load while this one works, because a new head is checked twice in a row."""
+        if self.spare and self.spare.is_wanted:
+            with suppress(TransientError):  # the next check starts its own, or reports that it cannot
+                await self.spare.keep(await self._start(self.spare.module))
 
     async def _start(self, module: str) -> _StartedCheck:
         arguments = (str(int(self.deadline_s)), str(self.memory_bytes), self.settings)

@@ -61,6 +61,7 @@ class GiteaHandle:
         bot_key: private SSH key whose signatures it shows as verified.
         signing_key_pub: public SSH key that signs its merges.
         pid: of its process.
+        timeout_s: of a call to its API.
     """
 
     def __init__(self, server: GiteaServer, loop: _Loop) -> None:
@@ -75,6 +76,7 @@ class GiteaHandle:
         self.bot_key = directory.bot_key
         self.signing_key_pub = directory.instance_key.read_text().strip()
         self.pid = server.pids["gitea"]
+        self.timeout_s = 30.0
         self._ids: dict[str, int] = {}
         self._context = ssl.create_default_context(cafile=str(self.ca_file))
 
@@ -176,7 +178,7 @@ class GiteaHandle:
         headers = {**headers, "Content-Type": "application/json"}
         request = urllib.request.Request(f"{self.url}/api{path}", data=data, headers=headers, method=method)
         try:
-            with urllib.request.urlopen(request, context=self._context, timeout=30) as reply:
+            with urllib.request.urlopen(request, context=self._context, timeout=self.timeout_s) as reply:
                 return _said(reply.status, reply.read())
         except urllib.error.HTTPError as error:
             with error:
