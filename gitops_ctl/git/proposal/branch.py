@@ -219,6 +219,10 @@ class ProposalBranch:
             await self._git.fetch(replace(request, known=parent, shallow_only=False))
         return await asyncio.to_thread(self._inspect_tip, commit, base, edits)
 
+    async def read_committer(self, commit: str) -> str:
+        """Return the committer's address of a commit that `inspect_tip` has fetched."""
+        return await asyncio.to_thread(self._read_committer, commit)
+
     async def commit(self, base: BaseView, *, message: str, authorship: Authorship) -> str:
         """Create a signed local commit of the edited files on `base.commit`, and return its ID. It is not pushed."""
         return await asyncio.to_thread(self._commit, base, message, authorship)
@@ -286,6 +290,10 @@ class ProposalBranch:
             same = actual.payload == store.commit(like).payload
             return same and actual.signature is not None and signer.has_signed(actual.payload, actual.signature)
         return False
+
+    def _read_committer(self, commit: str) -> str:
+        with self._open_store() as store:
+            return store.commit(commit).committer_email
 
     def _find_missing_parent(self, commit: str) -> str:
         with self._open_store() as store:

@@ -209,6 +209,12 @@ class ProposalExecutor:
         tip = BranchTip(commit, ours=True)
         if view is not None and not self._request.ended:
             tip = await self._branch.inspect_tip(branch, commit, base=view, edits=self._request.edits)
+            # A forge that requires signed commits would never take one with the proposer's former address.
+            if (
+                tip.ours
+                and (await self._branch.read_committer(commit)).lower() != self._authorship.author.email.lower()
+            ):
+                tip = replace(tip, is_current=False, same_edit=False)
         if commit == self.record.pushing:
             await self._confirm_push(commit, tip)
         return tip

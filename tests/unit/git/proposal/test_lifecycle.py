@@ -13,6 +13,7 @@ from gitops_ctl.git.forge.errors import BaseMissing, ForbiddenOrMissing, ReplyLo
 from gitops_ctl.git.forge.marker import Marker, read_marker
 from gitops_ctl.git.proposal.model import ProposalAction, ProposalRecord, RefreshPolicy
 from tests.support.core.repository.keys import SshKey
+from tests.support.git.proposal import harness as harness_module
 from tests.support.git.proposal.harness import ADD, REPLACE, TEXT, VALUES, ProposalHarness
 
 pytestmark = pytest.mark.ci
@@ -47,6 +48,14 @@ async def test_P05_ten_more_passes_push_and_write_nothing(harness: ProposalHarne
         await harness.run()
     assert len(harness.git.pushes) == 1
     assert (len(harness.written), harness.forge.calls["update"], harness.forge.calls["create"]) == (written, updates, 1)
+
+
+async def test_a_new_address_of_the_proposer_gives_one_new_commit(harness: ProposalHarness, monkeypatch):
+    await harness.run()
+    monkeypatch.setattr(harness_module, "ROBOT", replace(harness_module.ROBOT, email="Bot@example.net"))
+    await harness.settle()
+    assert harness.remote.git("log", "--format=%ce", f"main..{harness.branch}") == "Bot@example.net"
+    assert (len(harness.git.pushes), len(harness.forge.pulls)) == (2, 1)
 
 
 async def test_P09_and_rule_01_a_people_commit_on_our_branch_is_never_overwritten(harness: ProposalHarness):
