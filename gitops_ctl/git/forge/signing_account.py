@@ -18,6 +18,7 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.git.forge.address import ForgeAddress
 from gitops_ctl.git.forge.errors import ForbiddenOrMissing
 from gitops_ctl.git.forge.rest import RestClient, get_next_link, quote_segment
+from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.signatures.signing import CommitSigner
 
 _KEY_TITLE: Final = "gitops-ctl"
@@ -87,6 +88,16 @@ class SigningAccount:
     def place(self) -> KeyPlace:
         return KEY_PLACES[self.address.provider]
 
+    def find_person(self, policy: TrustPolicy | None) -> str:
+        """Return the person of the trust policy who has this account or its address, or ""."""
+        if policy is None:
+            return ""
+        for person in policy.people.values():
+            logins = [listed.partition("#")[0].lower() for listed in person.accounts]
+            if self.login.lower() in logins or self.email.lower() in person.emails:
+                return person.name
+        return ""
+
     def takes(self, key: CommitSigner) -> bool:
         """Return True if the key has the format in which this forge's keys are listed and added here."""
         return key.public.startswith("-----BEGIN PGP") == self.place.is_openpgp
@@ -100,11 +111,11 @@ class SigningAccount:
         except ForbiddenOrMissing:
             return False
 
-    async def add_key(self, rest: RestClient, key: CommitSigner) -> None:
-        """Add the public key to the account. It is good for signatures only, and not for a login."""
-        payload: JsonObject = {"title": _KEY_TITLE, "key": key.public}
+    async def add_key(self, rest: RestClient, public: str) -> None:
+        """Add a public key to the account. It is good for signatures only, and not for a login."""
+        payload: JsonObject = {"title": _KEY_TITLE, "key": public}
         if self.place.is_openpgp:
-            payload = {"armored_public_key": key.public}
+            payload = {"armored_public_key": public}
         elif self.address.provider == "gitlab":
             payload = {**payload, "usage_type": "signing"}
         await rest.send("POST", self.place.added, payload, permission=self.place.permission)

@@ -55,7 +55,7 @@ async def _list_problems(
         if source.spec.trust:
             settings = await access.build_reader(http).read(source.spec.ref.branch or "", check=CONTEXT)
             problems += find_problems(settings, policy, check=CONTEXT)
-        if blocked := await find_signature_problem(client, source, access, http):
+        if blocked := await find_signature_problem(client, source, access, http, policy):
             problems.append(blocked)
         return problems
 

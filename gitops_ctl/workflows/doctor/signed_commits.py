@@ -7,13 +7,14 @@ from gitops_ctl.git.forge.settings.problems import SettingProblem
 from gitops_ctl.git.forge.signing_account import SigningAccount
 from gitops_ctl.git.source.checks.publisher import is_own_proposal
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.signatures.signing import load_signer
 from gitops_ctl.workflows.forge.access import ForgeAccess
 from gitops_ctl.workflows.forge.proposer import SIGNED_COMMITS, Proposer
 
 
 async def find_signature_problem(
-    client: KubeClient, source: GitSource, access: ForgeAccess, http: HttpClient
+    client: KubeClient, source: GitSource, access: ForgeAccess, http: HttpClient, policy: TrustPolicy | None = None
 ) -> SettingProblem | None:
     """Return the problem, if a rule blocks the proposer. One that cannot be read is named only for an open pull request."""
     branch = source.spec.ref.branch or ""
@@ -36,7 +37,9 @@ async def find_signature_problem(
     is_registered = bool(account and await account.has_key(rest, key))
     reference = source.spec.proposer.signing_key_secret_ref
     email = source.spec.proposer.email
-    fix = Proposer(reference.name, secret.data, key, email, True, account, is_registered).describe_fix(access.address)
+    person = account.find_person(policy) if account else ""
+    proposer = Proposer(reference.name, secret.data, key, email, True, account, is_registered, person)
+    fix = proposer.describe_fix(access.address)
 
     if unverified:
         fact = f"the forge does not verify the controller's signature in {unverified[0].url}"

@@ -157,9 +157,10 @@ class ConnectPreparation:
             settings = replace(settings, signing_key=self._request.forge_key)
 
         # Extend the trust policy.
-        proposer = await prepare_proposer(self._client, self._source, access, self._http)
         before = self._checkout.read_policy(self._head, self._policy_path)
         after = await self._add_accounts(before, reader)
+        with_accounts = load_policy(after, path=self._policy_path)
+        proposer = await prepare_proposer(self._client, self._source, access, self._http, with_accounts)
         after = self._add_keys(after, settings.signing_key, proposer)
         offer = self._offer_upgrade_rule(after, is_changed=after != before)
         problems = find_problems(settings, load_policy(offer.text, path=self._policy_path), check=CONTEXT)

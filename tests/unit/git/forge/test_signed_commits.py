@@ -5,6 +5,7 @@ from base64 import b64encode
 from unittest.mock import AsyncMock
 from urllib.parse import urlsplit
 
+import pysequoia
 import pytest
 
 from gitops_ctl.api.gitops.git_source import GitSource
@@ -15,10 +16,12 @@ from gitops_ctl.git.forge.marker import Marker, format_marker
 from gitops_ctl.git.proposal.model import ProposalAction, ProposalDecision, ProposalRecord
 from gitops_ctl.git.proposal.request import ProposalOutcome
 from gitops_ctl.git.proposal.status import ProposalResult, build_conditions
+from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.workflows.doctor.signed_commits import find_signature_problem
 from gitops_ctl.workflows.forge.access import ForgeAccess
 from gitops_ctl.workflows.forge.proposer import prepare_proposer
 from tests.support.clocks import JumpingClock
+from tests.support.trust.scenario import POLICY_PATH, person, usual_team
 
 HOST = "https://git.example.net"
 OWN_SECRET = "main-forge-proposer"
@@ -84,7 +87,7 @@ async def test_the_account_gives_the_address_and_gets_only_the_public_key_once(p
     assert await proposer.register(access, forge) is None
     (added,) = forge.keys
     assert (forge.posted, set(added), added.get("usage_type", "signing")) == ([path], fields, "signing")
-    assert (proposer.key.public in added.values(), "PRIVATE" in str(added)) == (True, False)
+    assert (proposer.key.public.strip() in added.values(), "PRIVATE" in str(added)) == (True, False)
 
     if provider == "gitea":
         added["key_id"] = proposer.key.fingerprint[-16:]
@@ -127,6 +130,26 @@ async def test_an_earlier_ssh_key_is_kept_and_never_becomes_a_login_at_gitea():
     fix = (await proposer.register(access, forge)).fix
     assert (proposer.key.public, proposer.email, forge.posted) == (earlier.key.public, "bot@example.net", [])
     assert "TRUSTED_SSH_KEYS" in fix
+
+
+@pytest.mark.parametrize("known", [{"forgeAccounts": ["Bot#41"]}, {"emails": ["bot@example.net"]}], ids=str)
+async def test_the_account_of_a_person_gives_no_address_and_gets_no_key(known):
+    team = usual_team()
+    people = [person("ann", team["ann"], **known), *(person(name, team[name]) for name in ("bob", "eve", "adm"))]
+    policy = load_policy(team.policy(people=people).encode(), path=POLICY_PATH)
+    forge = Account("gitea")
+    access = build_access("gitea")
+    first = await prepare_proposer(build_cluster(), build_source(), access, forge, policy)
+    fix = (await first.register(access, forge)).fix
+    assert (first.person, first.email, forge.posted) == ("ann", "gitops-ctl@git.example.net", [])
+    assert "--token-file" in fix
+
+    # With an account of its own, the same key names that account's address.
+    second = await prepare_proposer(build_cluster(first), build_source(first.email), access, forge)
+    assert await second.register(access, forge) is None
+    added = pysequoia.Cert.from_bytes(forge.keys[0]["armored_public_key"].encode())
+    assert added.fingerprint.upper() == first.key.fingerprint
+    assert "gitops-ctl <bot@example.net>" in map(str, added.user_ids)
 
 
 async def test_what_the_user_has_chosen_stays():
