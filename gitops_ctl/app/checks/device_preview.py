@@ -63,6 +63,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         commit=change.history.tip,
         history=change.history.accepted or "",
         namespace=change.namespace,
+        emergency=change.emergency,
     )
     preview = build_preview(previewer, view)
     # The manager reads the cabling along with any device that is wanted.

@@ -13,7 +13,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.devices.config.controller import ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies, Enforcement
 from gitops_ctl.devices.config.earlier_objects import EarlierObjects
-from gitops_ctl.devices.config.emergency import EmergencyWrites
+from gitops_ctl.devices.config.emergency_writes import EmergencyWrites
 from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.devices.config.outages.guard import OutageGuard
 from gitops_ctl.devices.config.stage_history import StageHistory

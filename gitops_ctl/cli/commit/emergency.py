@@ -49,9 +49,9 @@ def commit_emergency(checkout: Checkout, request: CommitRequest, reason: str) ->
         branches = find_branches(checkout, view.sources)
         trust = TrustCheck(checkout, _build_request(branches, draft, view, request.policy_path))
         trust.require_accepted_history(get_accepted_commit(view.sources[0]) if len(view.sources) == 1 else "")
-        _require_emergency(trust, draft, message)
+        emergency = _require_emergency(trust, draft, message)
         trust.require_accepted_draft(draft, message)
-        show_change(checkout, draft, changed, updates, request.target)
+        show_change(checkout, draft, changed, updates, request.target, emergency=emergency)
 
         push = find_push_arguments(checkout, view.sources) if request.push else ()
         if not request.yes:

@@ -58,6 +58,7 @@ from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.committing import sign_tree
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.trust.review_branches import ReviewBranches, get_branch
 from gitops_ctl.workflows.changes.cluster_view import (
     ClusterView,
@@ -464,13 +465,15 @@ def show_change(
     changed: ChangedSpecs,
     updates: Sequence[DirectoryUpdate],
     target: ClusterTarget,
+    *,
+    emergency: Emergency | None = None,
 ) -> tuple[list[DeviceDiff], ClusterView]:
     """Print what an unsigned commit changes on each device, and in which order the devices would be written.
 
     Returns the diff of each device, and the state that was read from the cluster. Raises Refused if the branch has lost
     the commit that the controller last accepted.
     """
-    previewed = _build_previewed(checkout, draft, changed, updates, target)
+    previewed = _build_previewed(checkout, draft, changed, updates, target, emergency=emergency)
     _print_change(checkout, previewed)
     return previewed.preview.diffs, previewed.view
 
@@ -481,6 +484,8 @@ def _build_previewed(
     changed: ChangedSpecs,
     updates: Sequence[DirectoryUpdate],
     target: ClusterTarget,
+    *,
+    emergency: Emergency | None = None,
 ) -> _PreviewedDraft:
     namespace = target.namespace
     wanted = list_wanted(changed, namespace)
@@ -494,6 +499,7 @@ def _build_previewed(
         namespace=namespace,
         updates=updates,
         checkout=checkout.path,
+        emergency=emergency,
     )
     view = read_cluster(target, checkout, wanted.items(), secrets, list_cabled=change.list_namespaces)
     require_no_rewrite(checkout, draft.parent, view.sources)

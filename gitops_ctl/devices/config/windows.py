@@ -8,14 +8,14 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import DeviceInventory
 from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, Pace, WriteWindow
 from gitops_ctl.devices.config.plan.pace import compute_limit, read_devices_at_once
 from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.documents.rules.stages import Stage, read_stages, select_stage
-from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
+from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing, select_denying
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SYNC
 
@@ -151,7 +151,7 @@ class WindowReader:
 
 def judge_windows(windows: Sequence[JsonObject], now: datetime) -> WriteWindow:
     """Return whether some windows allow a write now, and whether their Deny windows alone do."""
-    denying = [window for window in windows if get_str(window, "kind") == "Deny"]
+    denying = select_denying(windows)
     return _evaluate(windows, now)._replace(by_deny=_evaluate(denying, now) if denying else None)
 
 

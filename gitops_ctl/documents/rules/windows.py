@@ -88,6 +88,11 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
     return WindowState(f"{cause}, and no opening is in sight", changes_at)
 
 
+def select_denying(windows: Sequence[JsonObject]) -> list[JsonObject]:
+    """Return the Deny windows, which are all that an emergency revert waits for."""
+    return [window for window in windows if get_str(window, "kind") == "Deny"]
+
+
 def find_closing(windows: Sequence[JsonObject], start: datetime, end: datetime) -> datetime | None:
     """Return the first time from `start` until `end` at which the Sync's windows forbid writes, or None.
 

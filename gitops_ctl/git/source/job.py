@@ -58,6 +58,10 @@ class SourceDescription(KindDescription):
     def list_findings(self, obj: JsonObject, live: LiveObjects) -> Iterator[Finding]:
         return _list_source_findings({**self.summarize(obj, live), "suspend": get_bool(obj, "spec", "suspend")})
 
+    def format_details(self, row: JsonObject) -> list[str]:
+        warning = get_str(get_condition(row, EMERGENCY_UNRATIFIED) or EMPTY, "message")
+        return ["", f"repository {get_str(row, 'name')}: {EMERGENCY_UNRATIFIED}: {warning}"] if warning else []
+
     def list_notices(self, source: ObjectSummary, verdict: Verdict) -> Iterator[NotifiedProblem]:
         verified = source.get_condition("Verified")
         if verified.status == "False" and verdict.failure is not None:

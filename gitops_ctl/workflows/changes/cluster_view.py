@@ -15,6 +15,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
+from gitops_ctl.devices.config.model import EmergencyWrite
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.consequences.cabling import DeviceSample, read_sample
@@ -43,6 +44,7 @@ class ClusterView:
         rendering: the Syncs of `sources` that render, as far as the user may list them.
         samples: by namespace and name, the neighbors of each CiscoDevice. Only namespaces whose cabling matters have any.
         statuses: for the same namespaces, how far the controller got with each configuration.
+        emergency_writes: if the commit is an emergency revert, what it passes on each of `configs`.
     """
 
     sources: tuple[JsonObject, ...] = ()
@@ -55,6 +57,7 @@ class ClusterView:
     rendering: list[JsonObject] = field(default_factory=list)
     samples: dict[str, Mapping[str, DeviceSample]] = field(default_factory=dict)
     statuses: dict[str, Mapping[str, SwitchStatus]] = field(default_factory=dict)
+    emergency_writes: Mapping[NamespacedName, EmergencyWrite] = field(default_factory=dict)
 
 
 async def fetch_cluster_view(

@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.status import SwitchStatus
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.devices.consequences.model import Consequence, Effect, Level
+from gitops_ctl.trust.emergency.declaration import Emergency
 from gitops_ctl.workflows.changes.cluster_view import ClusterView, get_accepted_commit
 from gitops_ctl.workflows.changes.forecast import list_replaced
 from gitops_ctl.workflows.changes.network import DraftJudgement, NetworkAnswer, NetworkJudge, is_in_history
@@ -35,6 +36,7 @@ class NetworkPreviewer:
         history: the newest real commit before it.
         namespace: that of the documents which name none.
         checkout: where the summaries of unchanged files are cached, if anywhere.
+        emergency: set if the commit is an emergency revert.
     """
 
     files: NetworkFiles
@@ -44,6 +46,7 @@ class NetworkPreviewer:
     namespace: str
     updates: Sequence[DirectoryUpdate] = ()
     checkout: Path | None = None
+    emergency: Emergency | None = None
 
     def list_namespaces(self, configs: Mapping[NamespacedName, JsonObject]) -> list[str]:
         """Return the namespaces that must be judged. `configs` has the live objects of the enforced configurations."""
@@ -55,7 +58,7 @@ class NetworkPreviewer:
             is_behind = had is not None and self.files.compare(ConfigWrite(had, edit.old)).changes_spec
             return is_behind or self.files.may_worsen(edit)
 
-        return [name for name, edits in self._edits.items() if any(matters(name, edit) for edit in edits)]
+        return [name for name, edits in self.edits.items() if any(matters(name, edit) for edit in edits)]
 
     def judge(self, view: ClusterView) -> list[DraftJudgement]:
         """Return what the controller will do with the commit, in each namespace in which it can do harm or be held."""
@@ -64,7 +67,7 @@ class NetworkPreviewer:
 
         judged = []
         for namespace in self.list_namespaces(view.configs):
-            edits = self._edits[namespace]
+            edits = self.edits[namespace]
             judge = NetworkJudge(
                 self.files,
                 self.commit,
@@ -84,29 +87,41 @@ class NetworkPreviewer:
         statuses = dict(view.statuses.get(namespace, live))
         for name in statuses.keys() & live.keys():
             statuses[name] = structs.replace(statuses[name], written=live[name].written)
+        for key, write in view.emergency_writes.items():
+            if key.namespace == namespace and key.name in statuses:
+                statuses[key.name] = structs.replace(
+                    statuses[key.name], closed_window="", needs_no_consent=write.is_return
+                )
         # The live configuration of a replaced device is that of the old chassis.
         return {name: status for name, status in statuses.items() if (namespace, name) not in self._replaced}
 
     def build_report(
-        self, judged: Sequence[DraftJudgement], diffs: Sequence[DeviceDiff], waves: Sequence[Sequence[NamespacedName]]
+        self,
+        judged: Sequence[DraftJudgement],
+        diffs: Sequence[DeviceDiff],
+        waves: Sequence[Sequence[NamespacedName]],
+        view: ClusterView,
     ) -> NetworkReport | None:
         """Return the consequences of the commit and what its writes wait for, or None if there is nothing to say."""
         answers = [NetworkAnswer(namespace, [found]) for namespace, found in self._list_unmodelled(diffs)]
         for draft in judged:
             own = [[key.name for key in wave if key.namespace == draft.namespace] for wave in waves]
             answers.append(draft.build_answer(own))
+        is_return = any(write.is_return for write in view.emergency_writes.values())
         if not any(
             answer.consequences or answer.waits or answer.list_edits or answer.kept_commits for answer in answers
         ):
             return None
-        return NetworkReport(self.files, self.commit, answers, self.updates, self.checkout)
+        return NetworkReport(
+            self.files, self.commit, answers, self.updates, self.checkout, is_emergency_return=is_return
+        )
 
     @cached_property
     def _replaced(self) -> set[NamespacedName]:
         return list_replaced(self.changed, self.namespace)
 
     @cached_property
-    def _edits(self) -> Mapping[str, list[ConfigWrite]]:
+    def edits(self) -> Mapping[str, list[ConfigWrite]]:
         """By namespace, each configuration that the commit changes, from its version in the parent."""
         files = {file.path: file for file in self.changed.files}
         edits = defaultdict(list)

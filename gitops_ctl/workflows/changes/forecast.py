@@ -11,7 +11,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.device import CiscoDevice
-from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
 from gitops_ctl.api.cisco.network_checks import is_undoing
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
@@ -175,6 +175,8 @@ def build_diffs(
         obstacles = [
             item for item in forecast_obstacles(write) if key not in replaced or item.reason != "ManagementChange"
         ]
+        if key in view.emergency_writes and view.emergency_writes[key].is_return:
+            obstacles = [item for item in obstacles if item.reason not in CONSENT_ANNOTATION_BY_TYPE]
         obstacles += _list_missing_secrets(key, spec, view)
         obstacles += list_group_obstacles(store, changed, spec)
         write, incomplete = judge_partial_entries(write)
@@ -347,14 +349,19 @@ def forecast_waves(
             stage=limits.find_stage(sync, labelled),
             is_return=version is not None and is_return(files, version, _list_written(write), tree=changed.tree),
         )
+        opening = limits.describe_closed(sync, labelled)
+        if emergency := view.emergency_writes.get(key):
+            window = drafted.window._replace(by_deny=limits.find_by_deny(sync, labelled))
+            drafted = replace(drafted, window=window, is_return=True, emergency=emergency)
+            opening = emergency.select_window(window._replace(hold_reason="")).closed
         writes.append(drafted)
         if sync and key in enforced:
             owners[key] = sync
-        if drafted.change and not drafted.has_window_consent and (opening := limits.describe_closed(sync, labelled)):
+        if drafted.change and not drafted.has_window_consent and opening:
             closed[device] = opening
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
     paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
-    stages = list(describe_stages(writes, now))
+    stages = list(describe_stages([item for item in writes if item.emergency is None], now))
     if not changes and not paused and not stages:
         return None
 

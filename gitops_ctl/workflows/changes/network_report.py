@@ -48,7 +48,10 @@ class NetworkReport:
         answers: Sequence[NetworkAnswer],
         updates: Sequence[DirectoryUpdate] = (),
         checkout: Path | None = None,
+        *,
+        is_emergency_return: bool = False,
     ) -> None:
+        self._is_emergency_return = is_emergency_return
         self._files = files
         self._answers = answers
         self._checkout = checkout
@@ -97,7 +100,10 @@ class NetworkReport:
             yield from self._describe_carried()
         if consented := sorted(guarded - {item.name for item in self.held}):
             yield f"Consent given: this change accepts the outage of {format_list(consented)}."
-        if any(item.level is Level.OUTAGE and item.name not in guarded for item in self.consequences):
+        is_unguarded = any(item.level is Level.OUTAGE and item.name not in guarded for item in self.consequences)
+        if is_unguarded and self._is_emergency_return:
+            yield "Not held: an emergency revert needs no consent for data that a switch ran in the last 72 hours."
+        elif is_unguarded:
             yield (
                 "Not held: an outage waits for a consent only on an enforced switch, and not if its `checks` say "
                 "`report` or `skip`. After `onboard`, `commit --enforce` enforces a switch."

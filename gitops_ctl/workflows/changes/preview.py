@@ -20,6 +20,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.workflows.changes.cluster_view import ClusterView
 from gitops_ctl.workflows.changes.consents import format_command
 from gitops_ctl.workflows.changes.consequences import NetworkPreviewer
+from gitops_ctl.workflows.changes.emergency import EmergencyPreview
 from gitops_ctl.workflows.changes.forecast import (
     add_released_writes,
     build_diffs,
@@ -70,6 +71,10 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     replaced = list_replaced(changed, namespace)  # their live configuration is that of the old chassis
     view = replace(view, configs={key: config for key, config in view.configs.items() if key not in replaced})
 
+    emergency = EmergencyPreview(change.files, change.emergency, change.edits, view) if change.emergency else None
+    if emergency:
+        view = replace(view, emergency_writes=emergency.writes)
+
     judged = change.judge(view)
     released = {NamespacedName(draft.namespace, item.name): item.device for draft in judged for item in draft.released}
 
@@ -77,12 +82,14 @@ def build_preview(change: NetworkPreviewer, view: ClusterView) -> ChangePreview:
     diffs = add_released_writes(diffs, changed, list_opt_ins(changed, namespace), view, released)
 
     waves = forecast_waves(change.files, changed, list_enforced(changed, namespace), diffs, view, judged)
-    network = change.build_report(judged, diffs, waves.waves if waves else ())
+    network = change.build_report(judged, diffs, waves.waves if waves else (), view)
 
     # The report has said which writes an outage holds.
     held = {NamespacedName(draft.namespace, device) for draft in judged for device in draft.held_devices}
     schedule = list(describe_waves(waves, held)) if waves else []
-    problems = waves.problems if waves else ()
+    problems = [*waves.problems] if waves else []
+    if emergency and waves:
+        problems += emergency.list_holds(waves)
     schedule += (f"Error: {problem.message}; {problem.hint}." for problem in problems)
     schedule += network.describe_order() if network else ()
     schedule += _describe_ended_halts(changed, namespace, view)

@@ -20,7 +20,7 @@ from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE, allow_missing
 from gitops_ctl.devices.config.outages.consent import get_consent
 from gitops_ctl.devices.config.outages.status import SwitchStatus, add_window, read_status
 from gitops_ctl.documents.rules.stages import Stage, read_stages, select_stage
-from gitops_ctl.documents.rules.windows import evaluate_windows
+from gitops_ctl.documents.rules.windows import evaluate_windows, select_denying
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS, SYNC, Resource
 from gitops_ctl.trust.attribution.declared import parse_owner
 
@@ -44,6 +44,7 @@ class SyncLimits:
 
     def __init__(self, syncs: Mapping[NamespacedName, JsonObject], now: datetime) -> None:
         self._now = now
+        self._syncs: Mapping[NamespacedName | None, JsonObject] = {**syncs}
         self.holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
         self.closed: dict[NamespacedName | None, str] = {
             key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()
@@ -63,6 +64,12 @@ class SyncLimits:
         """Say why the windows of a CiscoDevice are closed; "" if they are open."""
         stage = self.find_stage(sync, device)
         return self._closed_stages[sync, stage.number] if stage else self.closed.get(sync, "")
+
+    def find_by_deny(self, sync: NamespacedName | None, device: JsonObject) -> WriteWindow:
+        """Return whether the Deny windows alone let a CiscoDevice be written."""
+        stage = self.find_stage(sync, device)
+        windows = stage.windows if stage else get_objects(self._syncs.get(sync, EMPTY), "spec", "windows")
+        return WriteWindow(evaluate_windows(select_denying(windows), now=self._now).closed)
 
     def find(self, key: NamespacedName, sync: NamespacedName | None, device: JsonObject) -> WriteWindow:
         """Return whether the configuration's `sync` and that of its CiscoDevice let the device `key` be written."""

@@ -37,7 +37,9 @@ def describe_dependent(
         if item.device in waits:
             waiting[sync].append(item.write.new.id)
 
-    postponed = {sync for sync, item in owned if sync in closed and not (item.has_window_consent or item.stage)}
+    postponed = {
+        sync for sync, item in owned if sync in closed and not (item.has_window_consent or item.stage or item.emergency)
+    }
     order = _SyncOrder(syncs, closed, postponed, waiting)
     causes = {sync: order.describe_wait(sync) for sync in set(owners.values())}
     return {

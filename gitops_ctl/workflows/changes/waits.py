@@ -28,10 +28,18 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.cached import add_status
+from gitops_ctl.devices.config.emergency import add_exemptions
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
 from gitops_ctl.devices.config.explain.waves import PendingChange
 from gitops_ctl.devices.config.grant_reasons import STAGE_REASONS, GrantReason
-from gitops_ctl.devices.config.model import ConfigState, DeclaredConfig, DeviceState, OutageHold, WriteWindow
+from gitops_ctl.devices.config.model import (
+    ConfigState,
+    DeclaredConfig,
+    DeviceState,
+    EmergencyWrite,
+    OutageHold,
+    WriteWindow,
+)
 from gitops_ctl.devices.config.objects import view_config
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.messages import find_blocker
@@ -57,6 +65,7 @@ class DraftWrite:
         edits_device: the draft changes its CiscoDevice, or another configuration of that device.
         stage: None unless its Sync has stages.
         is_return: it has a stage, and its write only brings back the data from before the last one.
+        emergency: what it passes as an emergency revert.
     """
 
     key: NamespacedName
@@ -68,6 +77,7 @@ class DraftWrite:
     edits_device: bool
     stage: Stage | None = None
     is_return: bool = False
+    emergency: EmergencyWrite | None = None
 
     @property
     def device(self) -> NamespacedName:
@@ -189,9 +199,10 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
     grant = live.current_grant
     live_commit = grant.commit if grant else None
 
-    # Outside its window, a Sync does not apply a new spec, unless it has stages.
+    # Outside its window, a Sync does not apply a new spec, unless it has stages or that is an emergency revert.
     is_closed = bool(item.window.closed) and not item.window.hold_reason and not item.has_window_consent
-    is_outdated = is_closed and live_commit is not None and not item.keeps_spec and item.stage is None
+    is_postponed = is_closed and item.stage is None and item.emergency is None
+    is_outdated = is_postponed and live_commit is not None and not item.keeps_spec
     generation = live.generation if item.keeps_spec or is_outdated else live.generation + 1
 
     config = replace(
@@ -207,7 +218,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
 
     consents = ((kind, spec.settings.get(annotation)) for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items())
     digest = config.plan.digest if config.plan else ""
-    return config, DeclaredConfig(
+    declaration = DeclaredConfig(
         problem="the Sync has not applied it" if is_outdated else "",
         is_outdated=is_outdated,
         file=spec.file or spec.name,
@@ -220,6 +231,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
         has_window_consent=item.has_window_consent,
         ignores_window=item.has_window_consent and not (item.keeps_spec and live.is_settled),
     )
+    return config, add_exemptions(declaration, config, item.emergency)
 
 
 def _select_group(item: DraftWrite, touched: Collection[NamespacedName]) -> ChangeGroup | None:

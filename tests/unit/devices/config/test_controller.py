@@ -14,7 +14,7 @@ from gitops_ctl.devices.config import reconciler
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.controller import MAX_QUIET_WAIT_S, ConfigController
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
-from gitops_ctl.devices.config.emergency import EmergencyWrites
+from gitops_ctl.devices.config.emergency_writes import EmergencyWrites
 from gitops_ctl.devices.config.model import LARGE_CHANGE, DeviceState
 from gitops_ctl.devices.config.plan.notices import PERIOD_S
 from gitops_ctl.devices.model.neighbors import Announcement

@@ -13,7 +13,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_HISTORY_ENTRIES, Outcom
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import read_state
-from gitops_ctl.devices.config.emergency import EmergencyWrites
+from gitops_ctl.devices.config.emergency_writes import EmergencyWrites
 from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.devices.config.outages import guard
 from gitops_ctl.devices.config.plan.fleet import plan_grants

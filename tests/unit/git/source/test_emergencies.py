@@ -12,6 +12,7 @@ from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.source.job import SourceDescription
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import Topic
+from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL
 from gitops_ctl.notify.options import Endpoint
 from gitops_ctl.trust.emergency.declaration import get_ratification_path
@@ -54,7 +55,9 @@ async def test_an_emergency_is_announced_and_proposed_until_a_second_person_rati
     path = PROPOSAL.path("lab", f"ratify-{revert[:12]}")
     proposal = await until(lambda: lab.client.find(path), what="the ratification is proposed")
     assert proposal["spec"]["ratify"] == revert
-    summary = summarize(await lab.client.get(GIT_SOURCE.path("lab", "network")))
+    source = await lab.client.get(GIT_SOURCE.path("lab", "network"))
+    assert revert in SourceDescription(GIT_SOURCE).format_details(summarize_object(GIT_SOURCE, source))[-1]
+    summary = summarize(source)
     verdict = Verdict("True", "Succeeded", "", 1, (), is_acceptable=True, is_shown=True)
     (notice,) = SourceDescription(GIT_SOURCE).list_notices(summary, verdict)
     assert (notice.topic, notice.instance, notice.must_arrive) == (Topic.EMERGENCY, revert, True)
