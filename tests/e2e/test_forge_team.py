@@ -70,6 +70,7 @@ class TeamWork:
             }
         )
         team.offer_methods("merge", "squash")
+        team.turn_completion_off()  # this team repairs its resolved files itself, as after an upgrade
         self.tip = team.repo.tip()
 
     def draw(self, kind):

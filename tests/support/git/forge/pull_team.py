@@ -22,6 +22,7 @@ from urllib.parse import unquote
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.lab.devices.example import EXAMPLE_PASSWORD
 from gitops_ctl.server.forge.gitea import BOT, OWNER
+from gitops_ctl.server.state import SystemDirectory
 from tests.support.cli.terminal import YES, Terminal, open_terminal
 from tests.support.cluster.site import open_empty_site
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
@@ -119,6 +120,11 @@ class PullTeam:
         # The forge's key is not trusted before this approval.
         self.peer.enter("gitops-ctl review approve connect-the-forge --yes")
         lead.enter("gitops-ctl reconcile gsrc/main")
+
+    def turn_completion_off(self) -> None:
+        kubectl = SystemDirectory(self.kubeconfig.parent).state().kubectl
+        patch = '{"spec": {"proposer": {"completePullRequests": false}}}'
+        self.lead.enter(f"{kubectl} --kubeconfig {self.kubeconfig} -n network patch gsrc/main --type merge -p '{patch}'")
 
     def offer_methods(self, *methods: str) -> None:
         """Allow exactly these merge methods."""
