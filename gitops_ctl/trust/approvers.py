@@ -157,7 +157,7 @@ def list_pull_approvers(
     trial = _write_trial(checkout, TrustedPerson("forge", ""), parents=(request.tip, head), tree=tree)
     evidence = ReviewEvidence(trial, head, tuple(reviews), number=1, inspection=PullInspection())
     forge = Signer(TrustedKey(KeyOwner(OwnerKind.FORGE, "")), "", "", ())
-    request = replace(request, reviews={trial: evidence})
+    request = replace(request, reviews={**request.reviews, trial: evidence})
     verified = verify_approval(checkout, request, trial, drafts={**drafts, trial: forge})
     # If nobody has all the roles, several reviewers have them together.
     return _select_approvers(verified.persons, verified, policy) or list(verified.persons)

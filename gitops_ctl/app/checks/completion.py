@@ -1,25 +1,24 @@
 """Plan the commit that gives a pull request its resolved files. This runs in the check's child process."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 import pygit2
 from pygit2.enums import FileMode
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.core.repository.commit_builder import write_tree
-from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
-from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry
-from gitops_ctl.documents.nac.conflicts import list_generated
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.git.source.checks.completion import Completion, Obstacle
 from gitops_ctl.git.source.checks.completion_plan import merge_pull
 from gitops_ctl.git.source.checks.trial_merge import TrialMerge, write_commit
 from gitops_ctl.trust.changes.classify import BlobDocuments
-from gitops_ctl.trust.verify.merge_changes import list_merge_changes
+from gitops_ctl.workflows.projects.generated_edits import ResolvedHistory
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import find_stale_in_tree
 from gitops_ctl.workflows.projects.trees import open_commit_tree
-from gitops_ctl.workflows.projects.unresolved import DueFiles, plan_commit
+from gitops_ctl.workflows.projects.unresolved import DueFiles
 
 
 class CompletionPlanner:
@@ -29,10 +28,10 @@ class CompletionPlanner:
         self._store = trial.store
         self._base = trial.request.base
         self._head = trial.request.head
-        self._policy_path = trial.request.policy_path
-        self._documents = BlobDocuments(trial.store, cache=trial.cache.documents, policy_path=self._policy_path)
+        policy_path = trial.request.policy_path
+        documents = BlobDocuments(trial.store, cache=trial.cache.documents, policy_path=policy_path)
         self._known = ResolveCache(validates=False)  # the check of the completed head validates
-        self._due: dict[str, DueFiles] = {}
+        self._history = ResolvedHistory(trial.store, self._known, documents, policy_path=policy_path)
 
     def plan(self) -> Completion | None:
         """Return the commit or what prevents it; None if no file has to be written."""
@@ -43,18 +42,17 @@ class CompletionPlanner:
 
         # Resolve the merge. The resolver reads conflict markers, and refuses those in fields that people set.
         merged, conflicts = self._merge_with_markers()
-        due = self._resolve(merged)
+        due = self._history.resolve(write_commit(store, merged))
         if refusal := self._find_obstacle(due, conflicts):
             return refusal
         if not due.contents and not conflicts:
             return None
 
         wanted = write_tree(store, merged, due.contents)
-        if is_ancestor(store, self._base, self._head):
-            return Completion(tree=wanted)
-        if not conflicts and (tree := self._plan_without_merge(wanted)):
-            return Completion(tree=tree)
-        return Completion(tree=wanted, merges_base=True)
+        if path := self._find_lost_group(merged, wanted):
+            return Completion(obstacle=Obstacle.GROUP, detail=path)
+        tree = "" if conflicts else self._plan_without_merge(wanted)
+        return Completion(tree=tree or wanted, merges_base=not tree)
 
     def _find_obstacle(self, due: DueFiles, conflicts: Sequence[str]) -> Completion | None:
         if others := [path for path in conflicts if path not in due.resolved]:
@@ -63,14 +61,9 @@ class CompletionPlanner:
             error = due.errors[0]
             obstacle = Obstacle.CONFLICT if error.file in conflicts else Obstacle.ERRORS
             return Completion(obstacle=obstacle, detail=f"{error.file}: {error.message}")
-        if edit := self._find_hand_edit({*due.contents, *conflicts}):
+        if edit := self._history.find_hand_edit(self._base, self._head, {*due.contents, *conflicts}):
             return Completion(obstacle=Obstacle.HAND_EDIT, detail=edit)
         return None
-
-    def _resolve(self, tree: str) -> DueFiles:
-        if tree not in self._due:
-            self._due[tree] = plan_commit(self._store, self._known, write_commit(self._store, tree))
-        return self._due[tree]
 
     def _merge_with_markers(self) -> tuple[str, list[str]]:
         """Return the tree of the merge as Git would leave it in a checkout, and the paths that conflict."""
@@ -100,46 +93,24 @@ class CompletionPlanner:
 
     def _plan_without_merge(self, wanted: str) -> str:
         """Return the head's own tree with its data resolved, if the forge's clean merge of that gives `wanted`."""
+        if is_ancestor(self._store, self._base, self._head):
+            return wanted
         own = self._store.links(self._head).tree
-        due = self._resolve(own)
+        due = self._history.resolve(self._head)
         if due.errors or not due.contents:
             return ""
         tree = write_tree(self._store, own, due.contents)
         parents = (self._base, write_commit(self._store, tree, self._head))
-        return "" if self._list_changes(parents, wanted) else tree
+        return "" if self._history.list_changes(parents, wanted) else tree
 
-    def _find_hand_edit(self, paths: Collection[str]) -> str:
-        """Name a file among `paths` whose generated fields were last set on the branch, and not from the data."""
-        pending = set(paths)
-        for commit in reversed(list_commits_between(self._store, self._base, self._head)):
-            links = self._store.links(commit)
-            for path in sorted(pending & {change.path for change in self._list_changes(links.parents, links.tree)}):
-                generated = self._read_generated(commit, path)
-                if any(generated == self._read_generated(parent, path) for parent in links.parents):
-                    continue  # only a consent, or another field that people set
-                pending.remove(path)
-                if path in self._resolve(links.tree).contents and not self._is_restored(commit, path):
-                    return f"{path} in commit {commit[:12]}"
+    def _find_lost_group(self, merged: str, wanted: str) -> str:
+        """Return a file to which the branch has given a `checks.group` that resolving takes away."""
+        base = self._store.links(self._base).tree
+        for change in diff_trees(self._store, merged, wanted):
+            before, own, after = (self._read_groups(tree, change.path) for tree in (base, merged, wanted))
+            if change.new and any(own) and own not in (before, after):
+                return change.path
         return ""
 
-    def _is_restored(self, commit: str, path: str) -> bool:
-        """Return True if a commit only puts back generated fields that the base or the resolver had written."""
-        generated = self._read_generated(commit, path)
-        branch = set(list_commits_between(self._store, self._base, commit))
-        starts = {parent for item in branch for parent in self._store.links(item).parents} - branch
-        if any(generated == self._read_generated(start, path) for start in (self._base, *starts)):
-            return True
-        same = (item for item in branch if generated == self._read_generated(item, path))
-        return any(path not in self._resolve(self._store.links(item).tree).contents for item in same)
-
-    def _list_changes(self, parents: Sequence[str], tree: str) -> Sequence[PathChange]:
-        """Return what a commit changes itself. For a merge, that is how it differs from a clean one."""
-        if len(parents) == 2:
-            return list_merge_changes(
-                self._store, parents=parents, tree=tree, documents=self._documents, policy_path=self._policy_path
-            )
-        return diff_trees(self._store, self._store.links(parents[0]).tree if parents else None, tree)
-
-    def _read_generated(self, commit: str, path: str) -> list[dict[str, JsonValue]]:
-        entry = find_entry(self._store, self._store.links(commit).tree, path)
-        return [list_generated(document.tree) for document in self._documents.get_documents(path, entry)]
+    def _read_groups(self, tree: str, path: str) -> list[JsonObject]:
+        return [get_object(obj, "spec", "checks", "group") for obj in self._history.read_objects(tree, path)]

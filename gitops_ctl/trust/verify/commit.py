@@ -85,6 +85,7 @@ class CommitVerifier:
         self._fast_path = fast_path
         self._signers: LruCache[tuple[str, str], Signer] = LruCache(256)
         self._merging_principals: tuple[str, dict[str, Principal]] = ("", {})
+        self._completions: LruCache[tuple[str, str], tuple[VerificationScope, Principal]] = LruCache(256)
         self._approval: StepApproval | None = None
 
     def verify(self, commit: str, *, step: MainlineStep) -> VerifiedCommit:
@@ -148,14 +149,19 @@ class CommitVerifier:
         if own.owner.kind is OwnerKind.FORGE and len(raw.parents) == 1:
             return self._find_adopters(own, raw, step=step)
         if own.owner.kind is OwnerKind.PROPOSER and completion.is_marked(raw):
-            return self._build_completion_reader().build_principal(raw, own, step=step)
+            return self._find_completion_principal(own, raw, step=step)
         if own.owner.kind is OwnerKind.PROPOSER:
             merger = self._find_merging_principal(raw.id, step=step)
             return replace(merger, owner=own.owner, fingerprint=own.fingerprint)
         return own
 
-    def _build_completion_reader(self) -> completion.CompletionReader:
-        return completion.CompletionReader(
+    def _find_completion_principal(self, own: Principal, raw: RawCommit, *, step: MainlineStep) -> Principal:
+        """Cached, because each device of the commit asks for it, and it reads the whole branch."""
+        known = self._completions.get((raw.id, step.tip))
+        if known is not None and known[0] is self.scope:
+            return known[1]
+
+        reader = completion.CompletionReader(
             self._store,
             self._graph,
             self.scope,
@@ -163,6 +169,9 @@ class CommitVerifier:
             get_principal=lambda raw, step: self._resolve_principal(raw, step=step),
             list_changes=lambda raw, step: self._classify(self._list_path_changes(raw), step=step),
         )
+        principal = reader.build_principal(raw, own, step=step)
+        self._completions.put((raw.id, step.tip), (self.scope, principal))
+        return principal
 
     def _find_adopters(self, own: Principal, raw: RawCommit, *, step: MainlineStep) -> Principal:
         """Return the reviewers as those who authorize a forge-signed non-merge commit, or `own` if they may not."""
@@ -262,7 +271,7 @@ class CommitVerifier:
         if self._is_allowed_by_fast_path(raw, principal=principal, paths=paths):
             return ()
 
-        changes = self._classify(paths, step=step)
+        changes: Sequence[ClassifiedChange] = self._classify(paths, step=step)
 
         # The keys of a forge and of a proposer have further limits.
         if principal.is_adopted:
@@ -273,6 +282,8 @@ class CommitVerifier:
         if principal.owner.kind is OwnerKind.PROPOSER:
             self._require_proposer_paths(raw, step=step, changes=changes)
         if principal.data_authors:
+            completion.list_named_authors(principal, scope=self.scope)  # until they are known, the verdict is pending
+            changes = completion.drop_carried_settings(self._store, raw, changes, partial(self._classify, step=step))
             main_policy = self.policies.get(step.first_parent)
             completion.require_authorized_authors(raw, principal, changes, step=step, policy=main_policy)
 
@@ -479,7 +490,8 @@ class CommitVerifier:
             return frozenset({""})
         principal = self.get_principal(commit, step=self._find_step(commit, near=near))
         inspection = adoption.require_inspection(principal, scope=self.scope)
-        return frozenset((person, *principal.data_signers, *inspection.authors))
+        named = completion.list_named_authors(principal, scope=self.scope)
+        return frozenset((person, *principal.data_signers, *inspection.authors)) | named
 
     def find_introducer(self, commit: str, *, near: MainlineStep, change: ClassifiedChange) -> str:
         """Return the person responsible for a change in `commit`; "" if there is none or the signature is invalid.
@@ -497,7 +509,7 @@ class CommitVerifier:
             return ""
 
         adoption.require_inspection(principal, scope=self.scope)
-        if principal.data_signers:
+        if principal.data_authors and not principal.data_authors.has_unsigned:
             return principal.data_signers[-1]
         if len(principal.persons) < 2:
             return next(iter(principal.persons), "")

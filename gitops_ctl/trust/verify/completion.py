@@ -14,16 +14,18 @@ from typing import Final
 
 from gitops_ctl.api.names import CONFIG_GROUP
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
+from gitops_ctl.core.repository.history import find_merge_bases, is_ancestor, list_commits_between
 from gitops_ctl.core.repository.objects import RawCommit
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import PathChange, find_entry
+from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry
 from gitops_ctl.trust.changes.classify import ClassifiedChange
-from gitops_ctl.trust.changes.verbs import CONSENT_VERBS
+from gitops_ctl.trust.changes.verbs import CONSENT_KIND, CONSENT_VERBS
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import ORDINARY_VERBS, TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails
+from gitops_ctl.trust.verify.adoption import require_inspection
 from gitops_ctl.trust.verify.authorize import PolicyView, authorize_approval
+from gitops_ctl.trust.verify.consent import CONSENT_DIRECTORY
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.scope import DataAuthors, Principal, VerificationScope
 
@@ -75,14 +77,16 @@ class CompletionReader:
             raise _build_denial(raw.id, "it is marked as completing a change of the data, but nobody has made one")
         signed = [writer for writer in writers if writer.owner.kind is OwnerKind.PERSON]
         signers = tuple(dict.fromkeys(writer.persons[0] for writer in signed))
-        authors = DataAuthors(signers, has_unsigned=len(signed) < len(writers))
+        authors = DataAuthors(signers, len(signed) < len(writers), tuple(item for item in writers if item.is_adopted))
+
+        # Evidence that is missing here makes the verdict pending (see `list_named_authors`).
+        excluded = set(signers)
+        for writer in authors.adopted:
+            if (evidence := self.scope.get_inspected(writer.effective_commit)) and evidence.inspection:
+                excluded.update(evidence.inspection.authors)
 
         # The reviewers answer for a web edit in this pull request, so they must have seen exactly what was merged.
-        adopted = next((item for item in writers if item.is_adopted and item.effective_commit == step.tip), None)
-        excluded = set(signers)
-        if adopted and (evidence := self.scope.get_inspected(step.tip)) and evidence.inspection:
-            excluded.update(evidence.inspection.authors)
-
+        adopted = next((item for item in authors.adopted if item.effective_commit == step.tip), None)
         view = (adopted or merger).views[-1]
         approvers = tuple(name for name in view.persons if name not in excluded)
         view = replace(view, persons=approvers, min_reviews=1, authors=tuple(sorted(excluded)))
@@ -94,7 +98,7 @@ class CompletionReader:
             earlier = self.store.commit(commit)
             if self.identify(earlier, home).owner.kind is OwnerKind.PROPOSER and is_marked(earlier):
                 continue
-            if any(change.verb not in CONSENT_VERBS for change in self.list_changes(earlier, home)):
+            if not all(map(_is_consent, self.list_changes(earlier, home))):
                 yield self.get_principal(earlier, home)
 
     def _list_completed(self, raw: RawCommit, step: MainlineStep) -> Iterator[tuple[str, MainlineStep]]:
@@ -109,6 +113,50 @@ class CompletionReader:
 
         below = list_commits_between(self.store, step.first_parent, raw.id)
         yield from ((commit, step) for commit in below if commit != raw.id)
+
+
+def _is_consent(change: ClassifiedChange) -> bool:
+    """A Consent document outside its directory could have taken the place of a data file."""
+    is_misplaced = change.kind == CONSENT_KIND and not change.path.startswith(f"{CONSENT_DIRECTORY}/")
+    return change.verb in CONSENT_VERBS and not is_misplaced
+
+
+def list_named_authors(principal: Principal, *, scope: VerificationScope) -> set[str]:
+    """Return the authors of each pull request in which the forge signed data of a completing commit.
+
+    Raises:
+        CommitRefused: pending, if one of them has not been read from the forge.
+    """
+    adopted = principal.data_authors.adopted if principal.data_authors else ()
+    return {name for writer in adopted for name in require_inspection(writer, scope=scope).authors}
+
+
+def drop_carried_settings(
+    store: ObjectStore,
+    raw: RawCommit,
+    changes: Sequence[ClassifiedChange],
+    classify: Callable[[Sequence[PathChange]], Sequence[ClassifiedChange]],
+) -> Sequence[ClassifiedChange]:
+    """Return a completing merge's changes without the consents and enforcing that it only keeps from its branch.
+
+    Their own commits need the verbs for those. What the branch has merely not changed is no such setting, because the
+    main branch may have withdrawn it.
+    """
+    paths = {change.path for change in changes if change.verb not in _DATA_VERBS}
+    forks = find_merge_bases(store, *raw.parents) if paths and len(raw.parents) == 2 else ()
+    if len(forks) != 1:
+        return changes
+
+    def list_set(before: str, after: str) -> set[tuple[str, str, str]]:
+        edited = diff_trees(store, store.links(before).tree, store.links(after).tree)
+        return _list_fields(classify([item for item in edited if item.path in paths]))
+
+    carried = list_set(forks[0], raw.parents[0]) - list_set(raw.parents[0], raw.id)
+    return [change for change in changes if change.verb in _DATA_VERBS or not _list_fields([change]) <= carried]
+
+
+def _list_fields(changes: Iterable[ClassifiedChange]) -> set[tuple[str, str, str]]:
+    return {(change.path, change.verb, field) for change in changes for field in change.fields}
 
 
 def compare_with_main(store: ObjectStore, raw: RawCommit, paths: Sequence[PathChange]) -> tuple[PathChange, ...]:

@@ -57,10 +57,12 @@ class DataAuthors:
     Attributes:
         signers: the people who signed such a change, earliest first.
         has_unsigned: there is also a change that no person signed, such as an edit in the forge's web editor.
+        adopted: who answers for those of them that the forge signed.
     """
 
     signers: tuple[str, ...]
     has_unsigned: bool
+    adopted: tuple[Principal, ...]
 
 
 @dataclass(frozen=True, slots=True)

@@ -110,9 +110,12 @@ class StepApproval:
         """The people who opened the pull request, or who wrote or signed one of its commits."""
         inspection = self.scope.reviews[self.step.tip].inspection
         assert inspection is not None
-        # Reviewers answer for the commit of a proposer or a bot, but they did not write it.
-        views = (view for principal in self._list_writers() for view in principal.views if not view.by_reviews)
-        return {name for view in views for name in view.persons}.union(inspection.authors)
+        authors = set(inspection.authors)
+        for principal in self._list_writers():
+            for view in principal.views:
+                # Reviewers answer for the commit of a proposer or a bot, but they did not write it.
+                authors.update(view.authors if view.by_reviews else view.persons)
+        return authors
 
     def _list_writers(self) -> list[Principal]:
         return [self.get_principal(commit) for commit in self.step.merged if not self._is_clean_update(commit)]

@@ -16,7 +16,7 @@ from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from gitops_ctl.workflows.projects.stale import is_in_repository
 from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit_tree
 
-_MAX_COMMITS: Final = 50
+MAX_COMMITS: Final = 50
 """Each costs a resolve."""
 
 
@@ -60,7 +60,7 @@ def find_unresolved_changes(
         parents = store.links(commit).parents
         if not stale:
             continue
-        if plan.cache_info().currsize > _MAX_COMMITS or not all(map(store.contains, parents)):
+        if plan.cache_info().currsize > MAX_COMMITS or not all(map(store.contains, parents)):
             found.setdefault(commit, UnresolvedChange(commit, frozenset(stale), is_exact=False))
             continue
 

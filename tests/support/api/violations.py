@@ -81,6 +81,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
             "email": "gitops-ctl@example.net",
             "signingKeySecretRef": name,
             "refresh": "Always",
+            "completePullRequests": True,
         },
         maxTipAge="24h",
         suspend=True,

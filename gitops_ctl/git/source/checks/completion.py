@@ -20,6 +20,7 @@ class Obstacle(enum.Enum):
     STALE_BASE = enum.auto()
     CONFLICT = enum.auto()
     HAND_EDIT = enum.auto()
+    GROUP = enum.auto()
     ERRORS = enum.auto()
     REPEATED = enum.auto()
     UNPROTECTED = enum.auto()
@@ -38,7 +39,7 @@ _EXPLANATIONS: Final = {
     Obstacle.NEW_VALUE: "the data has a written-out secret or a cut value. Correct it as the error below says",
     Obstacle.STALE_BASE: (
         "the resolved files of the base branch are out of date, and this pull request would carry that change along. "
-        "First merge the controller's pull request that writes them, or revert that change of the data"
+        "First merge the controller's pull request that writes them, or revert the commit that changed the data or edited those files"
     ),
     Obstacle.CONFLICT: (
         "something that people set conflicts with the base branch. Merge the base branch into this one and settle "
@@ -47,6 +48,9 @@ _EXPLANATIONS: Final = {
     Obstacle.HAND_EDIT: (
         "a person has edited generated fields, and that edit would be lost. Make it in the data, and restore those "
         "fields as they were"
+    ),
+    Obstacle.GROUP: (
+        "they would lose the `checks.group` that this branch sets. Take it out, and set it after the controller's commit"
     ),
     Obstacle.ERRORS: "the result has an error. Correct it, and push again",
     Obstacle.REPEATED: "it has written them for this data already, with another result. Drop that commit, and push",

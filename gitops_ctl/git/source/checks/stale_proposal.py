@@ -36,15 +36,15 @@ class StaleProposer:
     async def reconcile(self, source: GitSource) -> None:
         """Apply or withdraw the Proposal. A failure is logged and left to the next call, because no check needs it."""
         condition = find_condition(source.status.conditions, RESOLVED_FILES_STALE)
-        is_on = source.spec.proposer.complete_pull_requests if source.spec.proposer else None
-        if source.status.accepted is None or (is_on is None and not self._proposals):
+        if source.status.accepted is None or (condition is None and not self._proposals):  # it has no resolved files
             return
         if condition is not None and condition.status == "Unknown":  # a new commit is being compared
             return
 
         is_stale = condition is not None and condition.status == "True"
+        is_on = source.spec.proposer is not None and source.spec.proposer.complete_pull_requests is True
         try:
-            await self._update(source, is_wanted=is_stale and bool(is_on))
+            await self._update(source, is_wanted=is_stale and is_on)
         except GitopsError as error:
             log.warning("resolved files not proposed", code=error.code.label, error=error.message)
 

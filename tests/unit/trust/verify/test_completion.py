@@ -1,6 +1,7 @@
 """A commit in which the controller writes the resolved files gives nobody a right. Each attempt to gain one is here."""
 
 import json
+from dataclasses import replace
 
 import pytest
 
@@ -52,6 +53,14 @@ class Site(Project):
     def judge(self, *reviewers, **options):
         self.merge(*reviewers, **options)
         return self.verify().verdict
+
+    def find_writers(self, commit, **members):
+        request = replace(self.build_request(), **members)
+        with ObjectStore.open(self.repo.git_dir) as store:
+            graph = MergeGraph(store, root=request.root.commit, tip=request.tip)
+            verifier = build_verifier(store, request=request, cache=self.scenario.cache, graph=graph)
+            change = ClassifiedChange(ACCESS, "edit", None, None, (), "")
+            return verifier.find_writers(commit, near=graph.find_step(commit), change=change)
 
     def build_request(self):
         scenario = self.scenario
@@ -134,12 +143,9 @@ def test_the_signers_wrote_the_spec_even_if_the_reviews_are_not_at_hand(site):
     commit = site.complete(build_file(ACCESS))
     assert site.judge("bob") == "Accepted"
 
+    assert site.find_writers(commit) == {"ann", "adm"}
     request = site.build_request()
     with ObjectStore.open(site.repo.git_dir) as store:
-        graph = MergeGraph(store, root=request.root.commit, tip=request.tip)
-        verifier = build_verifier(store, request=request, cache=site.scenario.cache, graph=graph)
-        change = ClassifiedChange(ACCESS, "edit", None, None, (), "")
-        assert verifier.find_writers(commit, near=graph.find_step(commit), change=change) == {"ann", "adm"}
         history = InputHistoryCache().open(store, request=request, commit=request.tip)
         assert [item.persons for item in history.list_authors(0, ACCESS)] == [("ann",), ("adm",)]
 
@@ -263,6 +269,61 @@ class TestFurtherAttempts:
         site.change_main("adm", build_file(ACCESS, 30, driftPolicy="revert") | build_file(CORE, 30))
         site.complete_by_merge(files)
         assert site.judge("cid") == verdict
+
+    @pytest.mark.parametrize(("consent", "verdict"), [("sha256:0", "Accepted"), ("sha256:1", REFUSED)])
+    def test_a_completing_merge_keeps_the_consent_of_its_branch_and_makes_no_other(self, site, consent, verdict):
+        site.edit("ann", {"data/ann": "20"} | build_file(ACCESS))
+        site.edit("adm", build_file(ACCESS, consent="sha256:0"))
+        site.change_main("adm", build_file(ACCESS, 30))
+        site.complete_by_merge(build_file(ACCESS, 40, consent=consent))
+        assert site.judge("cid") == verdict
+
+    def test_a_completing_merge_does_not_bring_back_enforcing_that_the_main_branch_has_ended(self, site):
+        site.change_main("adm", build_file(ACCESS, 10, driftPolicy="revert"))
+        site.repo.git("merge", "--ff-only", "main")
+        site.edit("adm", {"data/adm": "20"} | build_file(ACCESS, driftPolicy="revert"))
+        site.change_main("adm", build_file(ACCESS, 30))
+        site.complete_by_merge(build_file(ACCESS, 40, driftPolicy="revert"))
+        assert site.judge("cid") == REFUSED
+
+    def test_a_consent_document_in_place_of_data_hides_no_author(self, tmp_path):
+        rules = ({"paths": ["data/**"], "verbs": ["consent"], "roles": ["author"]}, *RULES)
+        files = build_file(CORE, 10) | {"data/core.yaml": "iosxe: {}"}
+        site = Site(TrustScenario.begin(tmp_path / "repo", build_policy(requireReview=False, rules=rules), files=files))
+        site.repo.branch("work")
+        site.edit(
+            "ann", {"data/core.yaml": "{apiVersion: gitops-ctl.dev/v1alpha1, kind: Consent, metadata: {name: a}}"}
+        )
+        site.edit("adm")
+        site.complete(build_file(CORE))
+        site.merge("cid")
+        assert "ann changed the data" in site.verify().message
+
+    @pytest.mark.parametrize(
+        ("signer", "files", "reviewers", "verdict"),
+        [
+            ("forge", build_file(CORE), ("cid",), REFUSED),
+            ("forge", build_file(CORE), ("adm",), "Accepted"),
+            ("cid", build_file(PAIR), ("cid", "bob"), REFUSED),
+        ],
+    )
+    def test_the_author_of_a_merged_pull_request_does_not_approve_its_proposal(
+        self, begin, signer, files, reviewers, verdict
+    ):
+        site = begin(review=True, allowForgeCommits=True)
+        commit = site.edit(signer)
+        site.merge("bob", authors=("cid",))
+        site.repo.branch("proposal")
+        site.complete(files, completes=commit)
+        assert site.judge(*reviewers, branch="proposal") == verdict
+
+    def test_the_reviewer_of_a_web_edit_stays_a_writer_beside_a_signer(self, begin):
+        site = begin(allowForgeCommits=True)
+        site.edit("forge")
+        site.edit("adm")
+        commit = site.complete(build_file(ACCESS))
+        assert site.judge("cid", authors=("ann",)) == "Accepted"
+        assert site.find_writers(commit, reviews=site.reviews) == {"adm", "ann", "cid"}
 
     def test_a_completing_merge_brings_in_no_other_branch(self, site):
         site.edit("adm")

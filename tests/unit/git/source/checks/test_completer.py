@@ -140,6 +140,12 @@ async def test_what_the_hook_wrote_and_a_consent_are_no_hand_edits(site):
     assert "a" * 64 in site.read(ACCESS)
 
 
+async def test_a_group_that_the_branch_sets_is_not_dropped(site):
+    group = "spec:\n  checks: {group: {name: link, members: [access, core]}}\n"
+    site.commit({**VLAN, ACCESS: site.read(ACCESS).replace("spec:\n", group)})
+    await assert_refused(site, Obstacle.GROUP)
+
+
 async def test_a_branch_that_is_behind_gets_no_merge_without_a_conflict(site):
     head = site.commit(VLAN)
     await site.change_main({"data/core.yaml": build_data(10, 40, device="core")})
@@ -154,12 +160,13 @@ async def test_a_branch_that_is_behind_gets_no_merge_without_a_conflict(site):
 
 @pytest.mark.parametrize("has_hook", [True, False])
 async def test_the_main_branch_is_merged_in_if_only_resolved_files_conflict(site, has_hook):
-    head = site.commit(VLAN, has_hook=has_hook)
+    site.commit(VLAN, has_hook=has_hook)
+    head = site.commit(set_consent(site, "a"))
     await site.change_main(OTHER_VLAN)
     assert (await site.check_pull()).merges_base
     site.pull_branch()
     assert site.remote.person.git("log", "-1", "--format=%P").split() == [head, site.remote.head("main")]
-    assert resolve(site.remote.person.path) == {}
+    assert (resolve(site.remote.person.path), "a" * 64 in site.read(ACCESS)) == ({}, True)
 
     await site.check_pull()
     site.approve()

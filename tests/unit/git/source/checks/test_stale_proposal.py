@@ -45,8 +45,15 @@ async def test_one_proposal_lasts_while_the_files_are_stale(site):
     assert await report_stale(site, "True") == [True]
     assert await report_stale(site, "False") == [False]
 
-    site.spec["proposer"]["completePullRequests"] = False
-    assert await report_stale(site, "True") == [False]
+    assert await report_stale(site, "True") == [False, True]
+    del site.spec["proposer"]["completePullRequests"]
+    assert await report_stale(site, "True") == [False, False]
+
+
+async def test_a_later_change_of_the_data_does_not_excuse_overwriting_a_hand_edit(site):
+    await site.change_main({ACCESS: site.read(ACCESS).replace("id: 10", "id: 11")}, has_hook=False)
+    edit = site.remote.head("main")
+    assert edit[:12] in (await push_stale(site, {DATA: build_data(10, 30)})).obstacle
 
 
 async def test_its_commit_has_the_files_and_names_who_changed_the_data(site):
