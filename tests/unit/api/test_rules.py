@@ -25,7 +25,7 @@ SCHEMAS = {
 FULL = full_objects()
 EXCLUDED = {
     "GitSource": ["tag"],
-    "Proposal": ["revert"],
+    "Proposal": ["revert", "resolve"],
     "Sync": ["digest", "plugin", "digest"],
     "TalosCluster": ["helm"],
     "TalosOperation": ["machineConfig", "kubernetes"],
