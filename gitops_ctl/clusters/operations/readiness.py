@@ -3,7 +3,13 @@
 from collections.abc import Sequence
 from typing import Final
 
-from gitops_ctl.clusters.operations.kube_proxy.denied_versions import CILIUM, VERSION_DENIED, Denial, list_denials
+from gitops_ctl.clusters.operations.kube_proxy.denied_versions import (
+    CILIUM,
+    VERSION_DENIED,
+    Denial,
+    list_declared_denials,
+    list_denials,
+)
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NEEDED, GitMode, check_replacement
 from gitops_ctl.clusters.operations.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.clusters.operations.kube_proxy.plan.reliance import needs_replacement
@@ -69,8 +75,8 @@ def _list_cilium_denials(inputs: ClusterPlanInputs) -> list[Denial]:
     cilium = newest.observed.cilium if newest is not None and newest.observed is not None else None
     running = list_denials(denied, CILIUM, cilium.version) if cilium is not None else ()
     # Git often leaves the version open, so only a denied one counts there.
-    declared = list_denials(denied, CILIUM, inputs.git.version, place=" in Git")
-    return [*running, *(denial for denial in declared if denial.is_certain)]
+    declared = list_declared_denials(denied, inputs.git.version)
+    return [*running, *(Denial(f"in Git, {item.message}", is_certain=True) for item in declared if item.is_certain)]
 
 
 def _report_denial(denials: Sequence[Denial], status: Status) -> Condition | None:

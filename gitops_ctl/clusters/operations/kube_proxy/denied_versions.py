@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
 from gitops_ctl.clusters.operations.model import DeniedVersions
-from gitops_ctl.clusters.operations.plan.versions import is_in_range, parse_version
+from gitops_ctl.clusters.operations.plan.versions import find_range_ends, is_in_range, parse_version
 
 VERSION_DENIED: Final = "VersionDenied"
 CILIUM: Final = "cilium"
@@ -29,3 +29,18 @@ def list_denials(denied: Iterable[DeniedVersions], component: str, text: str, *,
             yield Denial(message, is_certain=False)
         elif is_denied:
             yield Denial(f"{component} {text}{place} is denied: {entry.reason}", is_certain=True)
+
+
+def list_declared_denials(denied: Iterable[DeniedVersions], text: str) -> Iterator[Denial]:
+    """Yield the denials of the Cilium that Git asks for. A range is denied for certain only if both its ends are."""
+    ends = find_range_ends(text)
+    if ends is not None and ends[0] == ends[1]:
+        yield from list_denials(denied, CILIUM, ".".join(map(str, ends[0])))
+        return
+    for entry in denied:
+        if entry.component != CILIUM:
+            continue
+        if ends is not None and all(is_in_range(end, entry.versions) for end in ends):
+            yield Denial(f"{CILIUM} {text} is denied: {entry.reason}", is_certain=True)
+        else:
+            yield Denial(f"{CILIUM} {text or 'of unknown version'} may be one of {entry.versions}", is_certain=False)

@@ -9,6 +9,9 @@ from dataclasses import dataclass
 _VERSION = re.compile(r"v?(\d{1,9})(?:\.(\d{1,9}|[xX*]))?(?:\.(\d{1,9}|[xX*]))?(?:[-+][0-9A-Za-z.+-]*)?")
 _BOUND = re.compile(rf"(>=|<=|!=|>|<|=|\^|~)?\s*({_VERSION.pattern}|[xX*])")
 
+_LAST = 10**9
+"""Higher than any part of a version."""
+
 Triple = tuple[int, int, int]
 
 
@@ -49,6 +52,20 @@ def is_in_range(version: Triple, ranges: str) -> bool | None:
     if any(part is None for part in alternatives):
         return None
     return any(all(interval.contains(version) for interval in part) for part in alternatives if part is not None)
+
+
+def find_range_ends(text: str) -> tuple[Triple, Triple] | None:
+    """Return the lowest and the highest version of one version or range; None if it is open or cannot be parsed."""
+    intervals = [item for item in _parse_intervals(text) or () if not item.is_excluded]
+    low = max((item.low for item in intervals if item.low is not None), default=None)
+    high = min((item.high for item in intervals if item.high is not None), default=None)
+    if low is None or high is None:
+        return None
+
+    major, minor, patch = high
+    if patch:
+        return low, (major, minor, patch - 1)
+    return low, (major, minor - 1, _LAST) if minor else (major - 1, _LAST, _LAST)
 
 
 def _parse_intervals(text: str) -> list[_Interval] | None:

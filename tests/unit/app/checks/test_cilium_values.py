@@ -112,6 +112,7 @@ def list_denials(report):
         pytest.param({}, {"values": "image: {override: 'example.net/cilium:v1.19.1'}"}, ["error"], id="override"),
         pytest.param({}, {"chart": "1.19.1"}, ["error"], id="chart"),
         pytest.param({}, {"chart": "~1.19.0"}, ["error"], id="denied range"),
+        pytest.param({"chart": "1.19.1"}, {"chart": "^1.19.0"}, ["warning"], id="partly denied range"),
         pytest.param({}, {"chart": ">=1.18.0"}, ["warning"], id="open range"),
         pytest.param({}, {"chart": "1.20.0"}, [], id="allowed"),
         pytest.param({"chart": "1.19.1"}, {"chart": "1.19.2"}, ["error"], id="another denied one"),

@@ -52,7 +52,7 @@ def check_preconditions(
         if machine.reachable and machine.problem is None and machine.name not in held:
             problems += [problem for port in sorted(ports) for problem in check_kube_prism(machine, port=int(port))]
     problems += map(_to_problem, find_live_conflicts(cluster, observed))
-    version = cilium.version or (cluster.helm.version if cluster.helm is not None else "")
+    version = cilium.version or (cluster.helm.agent_version if cluster.helm is not None else "")
     problems += _check_denied_versions(cluster, observed, cilium=version)
     return problems
 
@@ -66,7 +66,9 @@ def check_before_change(cluster: Cluster, observed: ClusterObservation) -> Itera
     yield from _check_containers(cilium)
 
     helm = cluster.helm
-    yield from _check_denied_versions(cluster, observed, cilium=helm.version if helm is not None else cilium.version)
+    yield from _check_denied_versions(
+        cluster, observed, cilium=helm.agent_version if helm is not None else cilium.version
+    )
 
     is_change_due = not is_configured_for(cilium, Mode.REPLACED)
     tolerated = _list_accepted_routes(cluster)

@@ -1,12 +1,11 @@
 """Find the clusters without kube-proxy that a merge would harm: by a denied Cilium, or by turning its replacement off."""
 
-import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.clusters.operations.decode import parse_cluster
-from gitops_ctl.clusters.operations.kube_proxy.denied_versions import CILIUM, list_denials
+from gitops_ctl.clusters.operations.kube_proxy.denied_versions import list_declared_denials
 from gitops_ctl.clusters.operations.kube_proxy.git_mode import NEEDED, WAY_BACK, GitMode
 from gitops_ctl.clusters.operations.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.operations.kube_proxy.values.files import RepositoryOrigin
@@ -19,7 +18,6 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
 
-_ONE_RELEASE: Final = re.compile(r"\d+\.\d+\.\d+(?:[-+]\S+)?$")
 _VERSION_HINT: Final = "choose another version, or take the row out of spec.cni.deniedVersions in this pull request"
 
 
@@ -60,14 +58,10 @@ def check_merge(before: ValuesSide, after: ValuesSide, origin: RepositoryOrigin)
 
 def _check_version(version: str, cluster: Cluster) -> Iterator[Diagnostic]:
     """Yield an error for a denied version, or a warning if Git does not show which one is deployed."""
-    # Of a range, the lowest version is compared.
-    denials = list(list_denials(cluster.denied, CILIUM, version.lstrip("^~>= v").partition(" ")[0].rstrip(",")))
     start = f"cluster {cluster.key.name} has no kube-proxy or is losing it"
-    if denial := next((item for item in denials if item.is_certain), None):
-        yield Diagnostic(ErrorCode.WOULD_FAIL, f"{start}, and {denial.message}", "", hint=_VERSION_HINT)
-    elif any(entry.component == CILIUM for entry in cluster.denied) and (denials or not _ONE_RELEASE.match(version)):
-        message = f"{start}, and Cilium {version or 'of unknown version'} may be one of its spec.cni.deniedVersions"
-        yield Diagnostic(ErrorCode.WOULD_FAIL, message, "", severity="warning", hint="name one release in Git")
+    for denial in list_declared_denials(cluster.denied, version):
+        problem = Diagnostic(ErrorCode.WOULD_FAIL, f"{start}, and {denial.message}", "", hint=_VERSION_HINT)
+        yield problem if denial.is_certain else replace(problem, severity="warning", hint="name one release in Git")
 
 
 def _check_mode(old: GitMode, new: GitMode, name: str) -> Iterator[Diagnostic]:

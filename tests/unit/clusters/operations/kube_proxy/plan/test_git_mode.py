@@ -122,6 +122,8 @@ def deny(harness, *, running, in_git=""):
         ("replaced", "1.18.3", "1.19.1", ("False", "VersionDenied")),
         ("replaced", "latest", "", ("Unknown", "VersionDenied")),
         ("replaced", "1.18.3", ">=1.18", ("True", "Observed")),
+        ("replaced", "1.18.3", "1.19.x", ("False", "VersionDenied")),
+        ("replaced", "1.20.1", "^1.19.0", ("True", "Observed")),
         ("enabled", "1.19.1", "1.19.1", ("True", "Observed")),
     ],
 )
