@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.api.view import get_json
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject
@@ -31,6 +31,10 @@ def list_due_annotations(
     due = tuple(item for step in waiting for item in _list_own(view, step))
     devices = (view.devices[name] for name in sorted(history.scope.objects.devices) if name in view.devices)
     due += tuple(item for device in devices for item in device.due)
+
+    # The devices of one halt share their value, and one of them is to try the change.
+    first = {item.value: item for item in reversed(due)}
+    due = tuple(item for item in due if item.key != ANNOTATION_ALLOW_HALTED_CHANGE or first[item.value] is item)
 
     # Whoever accepts an outage must not skip the maintenance window with the same patch.
     return tuple(item for item in due if item.key != ANNOTATION_ALLOW_OUTSIDE_WINDOW) or due

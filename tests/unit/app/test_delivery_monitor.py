@@ -11,11 +11,17 @@ import yaml
 
 from gitops_ctl.api.gitops.git_source import CommitResult
 from gitops_ctl.api.gitops.kinds import GitSourceStatus, parse_git_source
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW, ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_OUTAGE,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+    ANNOTATION_CONFIRM_SWITCH,
+    ANNOTATION_OWNER_ID,
+)
 from gitops_ctl.api.view import view_as
 from gitops_ctl.app import delivery_monitor as monitor
 from gitops_ctl.app.revision_reader import RevisionReader
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.devices.config.cached import read_state
 from gitops_ctl.devices.config.model import DeclaredConfig
@@ -36,6 +42,8 @@ from gitops_ctl.workflows.follow.judge import trim_config, trim_object
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
 from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import a_controller_config
+from tests.support.api.talos import a_cluster
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.devices.config.configs import MOMENT, a_config
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.git.source.checks_forge import KEY, ChecksForge, ChecksHarness
@@ -291,6 +299,35 @@ async def test_the_comment_of_a_held_commit_has_the_patch_that_the_grant_asks_fo
     signed = yaml.safe_load((tmp_path / "clone" / file).read_text())["metadata"]["annotations"]
     assert signed == {ANNOTATION_ALLOW_OUTAGE: due[ANNOTATION_ALLOW_OUTAGE]}
     assert ANNOTATION_ALLOW_OUTAGE not in network.forge.comments[later]
+
+
+async def test_a_halted_change_is_offered_for_one_device_and_in_no_patch(network):
+    commit = await network.merge(sw1=[2], sw2=[2])
+    for name, config in network.configs.items():
+        consent = {"annotation": ANNOTATION_ALLOW_HALTED_CHANGE, "value": "sha256:a", "file": f"site/{name}.yaml"}
+        config["status"]["grant"] |= {"state": "Denied", "reason": "CommitFailed", "dueConsents": [consent]}
+    await network.settle(commit, passes=3)
+
+    comment = network.forge.comments[commit]
+    assert (comment.count(f"{ANNOTATION_ALLOW_HALTED_CHANGE}: "), "```diff" in comment) == (1, False)
+
+
+async def test_the_consent_of_an_object_that_its_sync_holds_is_offered(network, tmp_path):
+    cluster = a_cluster(namespace=KEY.namespace)
+    files = {"site/cluster.yaml": yaml.safe_dump(cluster)}
+    applied = network.harness.syncs[0]["status"]
+    commit = await network.merge(files)
+    place = {"object": str(ObjectId.from_object(cluster)), "file": "site/cluster.yaml"}
+    consent = {**place, "annotation": ANNOTATION_CONFIRM_SWITCH, "value": "replaced"}
+    held = [{**place, "reason": "ConsentMissing", "consent": consent}]
+    network.harness.syncs[0]["status"] = {**applied, "lastAttemptedRevision": commit, "held": held}
+    await network.settle(commit, passes=3)
+
+    clone = RepoBuilder(tmp_path / "clone")
+    clone.commit(files)
+    apply_patch(network.forge.comments[commit], clone.path)
+    signed = yaml.safe_load((clone.path / "site/cluster.yaml").read_text())
+    assert signed["metadata"]["annotations"] == {ANNOTATION_CONFIRM_SWITCH: "replaced"}
 
 
 async def test_a_failure_stands_if_the_status_has_no_record_of_its_commit(network):

@@ -24,6 +24,7 @@ from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.model import PullRequest
 from gitops_ctl.git.source.checks.completion import Completion, Obstacle
+from gitops_ctl.git.source.checks.consent_offer import ConsentOffer
 from gitops_ctl.git.source.checks.model import MergeVerdict, PullCheckRequest, PullReport, keep_offered_methods
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.signatures.signing import load_signer
@@ -100,6 +101,7 @@ class PullCompleter:
         if verdict := _find_rejection(completed, pull.methods):
             return _refuse(report, Obstacle.REJECTED, "; ".join(filter(None, (verdict.message, verdict.hint))))
         if completed.errors or not completed.merges or completed.completion is None or not completed.completion.commit:
+            report = _show_errors(report, completed, files) if completed.errors else report
             errors = (f"{item.place}: {item.message}; {item.hint}" for item in completed.findings)
             return _refuse(report, Obstacle.ERRORS, next(errors, completed.unready))
 
@@ -155,6 +157,20 @@ def _find_rejection(report: PullReport, methods: Collection[str]) -> MergeVerdic
         if verdict.state != "success" and not (verdict.state == "pending" and verdict.reason in _LACKS_APPROVAL):
             return verdict
     return None
+
+
+def _show_errors(report: PullReport, completed: PullReport, written: Collection[str]) -> PullReport:
+    """Return the report on the head with what its author has to correct or sign. Stale files have hidden that."""
+    offer = completed.consents
+    kept = tuple(file for file in offer.files if file.path not in written)  # the head has these files too
+    return replace(
+        report,
+        findings=completed.findings,
+        errors=completed.errors,
+        warnings=completed.warnings,
+        risks=completed.risks,
+        consents=ConsentOffer(kept, offer.count - len(offer.files) + len(kept)),
+    )
 
 
 def _refuse(report: PullReport, obstacle: Obstacle, detail: str = "") -> PullReport:

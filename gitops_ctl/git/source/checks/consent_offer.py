@@ -12,6 +12,7 @@ from typing import Final
 
 import pygit2
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_OUTSIDE_WINDOW
 from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.repository.store import ObjectStore
@@ -24,9 +25,20 @@ from gitops_ctl.jobs.change import DueAnnotation
 
 _MAX_LISTED: Final = 5
 _MIN_ROOM: Final = 15_000
-_FRAME: Final = 1_500
+_FRAME: Final = 2_000
 """The characters of the section apart from its entries and its patch."""
 _UNSAFE: Final = re.compile(r"<!--|[\x00-\x08\x0b-\x1f\x7f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]")
+_EFFECTS: Final = {
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW: (
+        "is optional: the change goes on by itself. With it, a device is written at once, outside its maintenance "
+        "window and ahead of its stage."
+    ),
+    ANNOTATION_ALLOW_HALTED_CHANGE: (
+        "writes a change that has failed, or that is held after a restore, so no patch adds it. For a failed change, "
+        "choose one device: the same value counts in the file of each halted one."
+    ),
+}
+"""The consents that lift a safeguard which the rest of the comment does not describe."""
 _PATCH_END: Final = "# end of the patch"
 """Git refuses a patch whose last line is unfinished, and a forge's copy button drops the last line break."""
 
@@ -78,7 +90,7 @@ def build_offer(store: ObjectStore, commit: str, due: Iterable[DueAnnotation]) -
 def _build_patch(store: ObjectStore, commit: str, path: str, due: Sequence[DueAnnotation]) -> str:
     """Return the patch that annotates one file, or "" if there is none that a comment can carry unchanged."""
     entry = find_entry(store, store.links(commit).tree, path) if path else None
-    if entry is None or not entry.is_file:
+    if entry is None or not entry.is_file or any(item.key == ANNOTATION_ALLOW_HALTED_CHANGE for item in due):
         return ""
 
     old = store.blob(entry.id)
@@ -98,7 +110,7 @@ def _build_patch(store: ObjectStore, commit: str, path: str, due: Sequence[DueAn
     text = pygit2.Patch.create_from(old, new, old_as_path=path, new_as_path=path, context_lines=context).text or ""
     _, header, hunks = text.partition("\n--- ")
     patch = re.sub(r"(?m)^(@@ .*? @@).*", r"\1", f"{header}{hunks}".lstrip("\n"))
-    quoted = "\n".join(line for line in patch.splitlines() if line.startswith(" "))
+    quoted = "\n".join(line for line in patch.splitlines() if not line.startswith(("+", "@@", "--- ")))
     return "" if _UNSAFE.search(patch) or redact_text(quoted) != quoted else patch
 
 
@@ -133,6 +145,8 @@ def format_offer(offer: ConsentOffer, *, place: str, room: int) -> list[str]:
             room -= len(file.patch)
 
     blocks = ["### What to sign", f"If you mean it, add this to `metadata.annotations` in a signed commit {place}."]
+    keys = {key for file in offer.files for _, key, _ in file.annotations}
+    blocks += (f"`{key}` {effect}" for key, effect in _EFFECTS.items() if key in keys)
     blocks += map(_format_entry, listed)
     blocks += _format_patch(patched, lacks_listed=not set(listed) <= set(patched))
     if left := offer.count - len({*listed, *patched}):

@@ -1,13 +1,15 @@
 """The patch in a comment is one that Git applies, and gives exactly the due annotations."""
 
+from dataclasses import replace
+
 import pytest
 import yaml
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.git.source.checks.consent_offer import build_offer
+from gitops_ctl.git.source.checks.consent_offer import ConsentFile, ConsentOffer, build_offer
 from gitops_ctl.git.source.checks.messages import MAX_COMMENT_LENGTH, format_comment
-from gitops_ctl.git.source.checks.model import PullReport
+from gitops_ctl.git.source.checks.model import PullDiagnostic, PullReport
 from gitops_ctl.jobs.change import DueAnnotation
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.source.completed_pulls import ACCESS, DATA, CompletedPulls, build_data
@@ -67,9 +69,10 @@ def test_each_layout_of_a_file_gets_its_annotations_and_nothing_else(tmp_path):
         a_document("a").replace("\n", "\r\n"),
         a_document("a", "  # <!-- gitops-ctl:delivery -->\n"),
         a_document("a", "  # password: hunter2-not-real\n"),
+        f"{START}metadata: {{name: a, labels: {{password: hunter2-not-real}}}}\n",
         a_document("other"),
     ],
-    ids=["line ends that a forge changes", "marker", "secret", "not on the branch"],
+    ids=["line ends that a forge changes", "marker", "secret", "secret in the edited line", "not on the branch"],
 )
 def test_a_file_that_no_patch_can_carry_is_listed_with_its_value(tmp_path, text):
     files = {"odd.yaml": text, **{f"{number}.yaml": a_document("a") for number in range(9)}}
@@ -115,6 +118,25 @@ async def test_the_patch_ends_the_hold_of_a_pull_request_that_the_controller_has
 
     assert (site.report.network.is_held, site.report.consents.count) == (False, 0)
     assert (site.status_of(signed)[0], len(site.git.pushes)) == ("success", 1)
+
+
+async def test_an_error_that_stale_files_hide_is_shown_with_its_annotation(tmp_path):
+    site = await CompletedPulls.start(tmp_path)
+    head = site.commit({DATA: build_data(10, 30)})
+    errors = tuple(PullDiagnostic("error", "GC2210", f"switch {number} moves") for number in range(2))
+    offer = ConsentOffer(tuple(ConsentFile(path, (("a", KEY, path),)) for path in ("inventory.yaml", ACCESS)), 2)
+    check = site.check.check
+
+    async def refuse_move(request):
+        report = await check(request)
+        return report if request.head == head else replace(report, findings=errors, errors=2, consents=offer)
+
+    site.check.check = refuse_move
+    site.restart()
+    await site.check_pull()
+
+    assert (site.git.pushes, site.status_of(head)[0], site.report.findings) == ([], "failure", errors)
+    assert site.report.consents == ConsentOffer(offer.files[:1], 1)
 
 
 def test_a_value_is_never_cut(tmp_path):
