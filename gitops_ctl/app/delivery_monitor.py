@@ -280,17 +280,26 @@ class DeliveryMonitor(ManagedController):
         if (undelivered := await self._load_undelivered(key, state)) is None:
             return _RETRY_S
         self.on_progress(key)
-        commits = await self._update_commits(key, source)
-        await self._update_delivery(key, state, undelivered, commits)
-        return _COMPARISON_RETRY_S if commits.needs_retry else None
+        return await self._update_delivery(key, state, undelivered)
 
-    async def _update_commits(self, key: NamespacedName, source: GitSource) -> CommitResults:
+    async def _update_delivery(
+        self, key: NamespacedName, state: _RevisionState, undelivered: ChangedObjects
+    ) -> float | None:
+        """Judge a source as a whole, and its last commits. Return the seconds until that is due again, if at all."""
+        view = state.view
         commits = self._commits.get(key)
-        if commits is None or commits.uid != source.metadata.uid:
-            commits = self._commits[key] = CommitResults(source, self, self.get_stale_commits(key))
-        syncs = map(get_json, self._states[key].view.syncs)
-        await commits.update(source, build_commit_status(get_json(source), syncs))
-        return commits
+        if commits is None or commits.uid != view.source.metadata.uid:
+            commits = self._commits[key] = CommitResults(view.source, self, self.get_stale_commits(key))
+        steps = None
+        if view.configs or view.devices or view.list_objects():
+            steps = await asyncio.to_thread(assess_tip, view, undelivered)
+
+        # Old commits may take long to judge, and a condition that is no longer True must not wait for that.
+        if (stored := _get_stored_condition(view.source)) and stored.status == "True":
+            self._publish(key, state, steps, commits)
+        await commits.update(view.source, build_commit_status(get_json(view.source), map(get_json, view.syncs)))
+        self._publish(key, state, steps, commits)
+        return _COMPARISON_RETRY_S if commits.needs_retry else None
 
     async def _load_undelivered(self, key: NamespacedName, state: _RevisionState) -> ChangedObjects | None:
         """Return the changes since the last delivered commit, if a device or an input needs them. None if unknown."""
@@ -305,18 +314,17 @@ class DeliveryMonitor(ManagedController):
             return ChangedObjects()  # the inputs were read, and a later failure must not wait for Git
         return state.undelivered
 
-    async def _update_delivery(
-        self, key: NamespacedName, state: _RevisionState, undelivered: ChangedObjects, commits: CommitResults
+    def _publish(
+        self, key: NamespacedName, state: _RevisionState, steps: Sequence[FollowStep] | None, commits: CommitResults
     ) -> None:
+        """Hand the condition and the results to the GitSource controller. `steps` is None with only plain objects."""
         view = state.view
+        stored = _get_stored_condition(view.source)
         condition = None
-        if view.configs or view.devices or view.list_objects():
-            steps = await asyncio.to_thread(assess_tip, view, undelivered)
-            stored = _get_stored_condition(view.source)
+        if steps is not None:
             is_doubtful = self._is_doubtful(key, state, _WHOLE_SOURCE, steps, keeps_spec=True)
             if not is_doubtful or (stored is not None and stored.status == "True"):
-                commits.awaited = find_awaited_commit(view.tip, steps, commits.unfinished)
-                condition = build_condition(commits.awaited, steps)
+                condition = build_condition(find_awaited_commit(view.tip, steps, commits.unfinished), steps)
                 if condition.status == "True":
                     self._last_delivered[key] = view.tip
             elif state.delivery is not None:
@@ -328,7 +336,7 @@ class DeliveryMonitor(ManagedController):
         is_new = delivery != state.delivery
         state.delivery = delivery
         has_same_outcomes = list_outcomes(commits.results) == list_outcomes(view.source.status.commits)
-        if is_new and not (has_same_outcomes and condition == _get_stored_condition(view.source)):
+        if is_new and not (has_same_outcomes and condition == stored):
             self.on_condition(key)
 
     def _is_doubtful(

@@ -39,7 +39,7 @@ class ConfigsByDevice:
     def note_change(self, change: CacheChange[WatchedConfig]) -> set[NamespacedName]:
         """Follow a change of a configuration, and return the devices whose verdict it may change."""
         old, new = change.values
-        if old and new and (old.device, old.reachability) == (new.device, new.reachability):
+        if old and new and (old.device, old.contact) == (new.device, new.contact):
             return set()
 
         namespace = change.key.namespace

@@ -154,8 +154,12 @@ class DeviceDescription(KindDescription):
     def assess_readiness(self, obj: JsonObject, live: LiveObjects) -> JsonObject:
         if _has_failed(obj):
             return self.summarize(obj, live)
-        if lost := find_lost_contact(obj, live.configs_by_device.get(get_key(obj), ())):
+        configs = live.configs_by_device.get(get_key(obj), ())
+        if lost := find_lost_contact(obj, configs):
             return {"ready": "False", "reason": lost.reason, "message": lost.message}
+        for verdict in (judge_device(config, now=live.now) for config in configs):
+            if verdict.reason in (DerivedReason.WORKER_DOWN, DerivedReason.STALE):
+                return {"ready": "Unknown", "reason": verdict.reason, "message": verdict.message}
         message = "its configuration says whether the device answers and is in sync"
         return {"ready": "True", "reason": DerivedReason.REGISTERED.value, "message": message}
 

@@ -21,7 +21,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.live_config import LiveConfig, is_present
 from gitops_ctl.devices.config.explain.progress import assess_progress
-from gitops_ctl.devices.config.explain.reachability import assess_reachability
+from gitops_ctl.devices.config.explain.reachability import summarize_contact
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs import registry
@@ -57,8 +57,8 @@ class WatchedConfig:
     generation: int
     encoded: bytes
     device: str
-    reachability: str
-    """`ready` of `assess_reachability`, on which the verdict of the CiscoDevice depends."""
+    contact: tuple[str, ...] = field(compare=False)
+    """What the verdict on its CiscoDevice depends on."""
     routine: JsonObject = field(default_factory=dict, compare=False)
     """The fields of the status that change without any progress of a commit."""
 
@@ -98,10 +98,8 @@ def trim_config(obj: JsonObject) -> WatchedConfig:
     routine = {name: value for name, value in get_object(obj, "status").items() if name in _ROUTINE_FIELDS}
     generation = get_int(obj, "metadata", "generation")
     device = get_str(obj, "spec", "deviceRef", "name")
-    reachability = get_str(assess_reachability(LiveConfig(obj)), "ready")
-    return WatchedConfig(
-        ObjectId.from_object(obj), parse_owner(obj), generation, encoded, device, reachability, routine
-    )
+    contact = summarize_contact(LiveConfig(obj))
+    return WatchedConfig(ObjectId.from_object(obj), parse_owner(obj), generation, encoded, device, contact, routine)
 
 
 def trim_object(obj: JsonObject) -> JsonObject:

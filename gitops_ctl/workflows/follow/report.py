@@ -53,7 +53,7 @@ def build_delivery(commit: str, steps: Sequence[FollowStep], offer: ConsentOffer
 
 
 def find_awaited_commit(tip: str, steps: Sequence[FollowStep], unfinished: Mapping[str, Delivery | None]) -> str:
-    """Return the commit that the condition Delivered is about, or "" if the tip is delivered and none is the cause.
+    """Return the commit that the condition Delivered is about, or "" if none is known to be the cause.
 
     `steps` are those of the whole source, and `unfinished` its commits that have not succeeded, newest first.
     """
@@ -63,7 +63,8 @@ def find_awaited_commit(tip: str, steps: Sequence[FollowStep], unfinished: Mappi
 
     worst = _identify(_find_worst([step for step in steps if not step.has_commit]))
     causes = (commit for commit, delivery in unfinished.items() if delivery and worst in delivery.lacking)
-    return next(causes, tip if tip in unfinished else "")
+    is_tip_uncertain = tip in unfinished and unfinished[tip] is None
+    return next(causes, tip if is_tip_uncertain else "")
 
 
 def _identify(step: FollowStep) -> tuple[str, str, str]:

@@ -36,10 +36,13 @@ from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.delivery import build_waiting_condition, select_condition
 from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
+from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube.resources import DEVICE, NETWORK_CONTROLLER_CONFIG, ROLLOUT
 from gitops_ctl.network_controllers.document_digest import digest_sections
 from gitops_ctl.workflows.follow.judge import trim_config, trim_object
+from gitops_ctl.workflows.follow.report import build_delivery, find_awaited_commit
 from gitops_ctl.workflows.follow.rollout_steps import trim_rollout
+from gitops_ctl.workflows.follow.steps import FollowStep
 from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import a_controller_config
 from tests.support.api.talos import a_cluster
@@ -545,6 +548,18 @@ async def test_a_waiting_upgrade_hides_no_delivery_and_the_condition_names_its_c
     await network.settle()
     assert [item["commit"] for item in network.stored] == later[:0:-1]
     assert network.monitor.get_delivery(KEY).condition == condition
+
+    await network.merge(sw2=[1, 2])  # for a while, the condition is about this one
+    await network.settle()
+    network.finish("sw2")
+    await network.settle()
+    assert network.monitor.get_delivery(KEY).condition == condition
+
+
+def test_a_failure_that_no_known_commit_explains_blames_none():
+    failed = FollowStep("IOSXEConfig", KEY.namespace, "sw1", CommitStage.FAILED)
+    waiting = FollowStep("IOSXEConfig", KEY.namespace, "sw2", CommitStage.WAITING)
+    assert find_awaited_commit("tip", [failed, waiting], {"tip": build_delivery("tip", [waiting])}) == ""
 
 
 async def test_only_a_success_or_a_failure_asks_for_a_write_of_the_source(network):

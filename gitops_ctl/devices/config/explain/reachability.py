@@ -3,8 +3,10 @@
 from collections.abc import Iterable
 from typing import Final
 
+from gitops_ctl.api.names import VERDICT_FIELD
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.live_config import LiveConfig
+from gitops_ctl.devices.config.explain.progress import DerivedReason
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.wait_reasons import NOT_CONTACTED, REFUSALS
 from gitops_ctl.devices.model.neighbors import is_empty_sample
@@ -26,6 +28,14 @@ def assess_reachability(live: LiveConfig) -> JsonObject:
         return UNKNOWN_REACHABILITY
     # The status goes on reporting a failed write, whatever later connections find.
     return {"ready": "neutral", "text": "at last check"} if is_failed else {"ready": "True", "text": "yes"}
+
+
+def summarize_contact(live: LiveConfig) -> tuple[str, ...]:
+    """Return all that the verdict on a CiscoDevice takes from a configuration. An ordinary change leaves it equal."""
+    answer = get_str(assess_reachability(live), "ready")
+    judged = get_str(live.json, "status", VERDICT_FIELD, "reason")
+    is_unwatched = judged in (DerivedReason.WORKER_DOWN, DerivedReason.STALE)
+    return answer, live.last_ready.reason if answer == "False" else "", judged if is_unwatched else ""
 
 
 def find_lost_contact(device: JsonObject, configs: Iterable[JsonObject]) -> Finding | None:

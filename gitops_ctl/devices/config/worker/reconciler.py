@@ -15,6 +15,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.objects import view_config
+from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.claims import apply_claims
 from gitops_ctl.devices.config.worker.decision import (
     describe_grant,
@@ -148,6 +149,11 @@ class ConfigReconciler:
         failure = self._recorder.get_login_failure(store.spec.device_ref.name) if self._recorder else None
         is_new = failure is not schedule.login_failure
         schedule.login_failure = failure
+
+        # The status goes on showing a failed write, so only a sample can tell that the device is off since.
+        is_off = is_new and failure is not None and failure.readiness.reason == TransactionReason.UNREACHABLE
+        if is_off and store.status.phase == "Failed" and (context := self._find_context(store)):
+            context.samples.add(self._deps.worker.clock.boot_s())
 
         # A held write waits for days, and its device is compared no more often than any other.
         status = store.status

@@ -26,7 +26,6 @@ class CommitResults:
         results: newest first.
         unfinished: the accepted commits that have not succeeded and still may, newest first. Each has its latest
             judgement, or None while that is uncertain.
-        awaited: the commit that the condition Delivered names. It is judged also when it has left `results`.
     """
 
     def __init__(self, source: GitSource, judge: DeliveryJudge, stale: StaleCommits) -> None:
@@ -37,7 +36,6 @@ class CommitResults:
         self.uid = source.metadata.uid
         self.results = tuple(parse(CommitResult, get_json(item)) for item in source.status.commits)
         self.unfinished: dict[str, Delivery | None] = {}
-        self.awaited = ""
 
     @property
     def needs_retry(self) -> bool:
@@ -54,6 +52,7 @@ class CommitResults:
         earlier = {item.commit: item for item in self.results}
         commits = list_reported_commits(self.results, recent, tip=verdict.commit)
         self._final &= set(commits)
+        older = [commit for commit in self.unfinished if commit in recent and commit not in commits]
         self.unfinished = {}
         results = []
         for commit in commits:
@@ -65,9 +64,12 @@ class CommitResults:
             results.append(_build_result(status) if status else last)
         self.results = tuple(results)
 
-        # An upgrade may wait for its approval during many commits.
-        if self.awaited in recent and self.awaited not in commits:
-            self.unfinished[self.awaited] = await self._judge.judge(self._key, self.awaited)
+        # An upgrade may wait for its approval during many commits. Keep an old one while only it explains a wait.
+        for commit in older:
+            delivery = await self._judge.judge(self._key, commit)
+            explained = {name for newer in filter(None, self.unfinished.values()) for name in newer.lacking}
+            if delivery is None or delivery.lacking - explained:
+                self.unfinished[commit] = delivery
 
     async def _judge_tip(self, verdict: CommitStatus) -> CommitStatus | None:
         if not verdict.is_accepted:

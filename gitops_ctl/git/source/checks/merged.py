@@ -1,7 +1,7 @@
 """Tell the forge whether the devices have each accepted commit: in its status, and in a comment on its pull request.
 
-The tip is always followed. An older commit is followed until it succeeds or its result is final. The statuses on the
-forge are the only record, so a restarted manager reads them to find the unfinished commits.
+The tip is always followed. An older commit is followed until it succeeds or its result is final. A restarted manager
+reads the statuses on the forge to find the unfinished commits.
 """
 
 import math
@@ -72,12 +72,14 @@ class MergedCommits:
         self._recent: Sequence[str] = ()
         self._known: Sequence[str] = ()
         self._followed: dict[str, _MergedCommit] = {}
+        self._stored_failures: dict[str, str] = {}
         self._tip = ""
         self._next_pass_s = 0.0
 
     async def assess(self, source: GitSource, verdict: CommitStatus | None) -> CommitStatus | None:
         """Judge the followed commits, and add the devices to the tip's `verdict`. Return None while it is uncertain."""
         self._stale.observe(source)
+        self._stored_failures = {item.commit: item.message for item in source.status.commits if item.state == "failure"}
         self._recent = await self._judge.list_recent(self._key)
         self._tip = verdict.commit if verdict else ""
         if verdict is not None and verdict.is_accepted:
@@ -141,6 +143,9 @@ class MergedCommits:
         delivery = await self._judge.judge(self._key, commit)
         if is_overtaken and delivery is not None:
             delivery = await self._stale.correct(commit, delivery)
+            # The GitSource may have a failure that was too short for the forge to get it. Both must say the same.
+            if commit in self._stored_failures and merged.state_sent != "failure" and not delivery.has_devices:
+                delivery = Delivery("failure", self._stored_failures[commit], is_final=True)
         merged.delivery = delivery
 
         # Without a device, nothing can show that the change arrived after all.

@@ -178,11 +178,30 @@ def test_the_device_of_a_dead_switch_is_not_ready_until_it_is_back_and_keeps_its
         ]
         assert manager.get(dead)["status"]["phase"] == "Ready"
 
+        refused = condition("False", "DeviceCredentialRefused")
+        manager.put(a_config_of("dead", phase="Pending", conditions=[refused]))
+        await asyncio.sleep(20)
+        assert manager.read_columns(dead) == ("False", "DeviceCredentialRefused")
+
         manager.put(a_config_of("dead"))
         await asyncio.sleep(15)
         assert manager.read_columns(dead) == ("True", "Registered")
 
     run([dead, other, a_config_of("dead"), a_config_of("other")], steps)
+
+
+def test_a_device_is_unknown_while_its_worker_is_down(run):
+    device = a_switch("sw")
+
+    async def steps(manager):
+        manager.put(a_worker("False", since=manager.clock.wall()))
+        await asyncio.sleep(180)
+        assert manager.read_columns(device) == ("Unknown", "WorkerDown")
+        manager.put(a_worker("True", since=manager.clock.wall()))
+        await asyncio.sleep(5)
+        assert manager.read_columns(device) == ("True", "Registered")
+
+    run([device, a_config_of("sw")], steps)
 
 
 def test_an_ordinary_change_does_not_write_the_device(run):

@@ -7,6 +7,7 @@ import pytest
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.devices.worker.sample_requests import NEW_LINK_DELAYS_S, SampleRequests
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
+from tests.unit.devices.config.worker.test_guards import change_management_port
 
 pytestmark = pytest.mark.ci
 
@@ -59,6 +60,25 @@ def test_a_held_switch_that_loses_power_is_unreachable_within_a_minute_and_is_sa
             await rig.wait_for_reason("ConsentRequired")
             assert requested == [NEW_LINK_DELAYS_S] * cycles
         assert rig.count_writes() == 0
+
+    run(tmp_path, scenario)
+
+
+def test_a_switch_that_loses_power_after_a_failed_write_is_sampled_within_a_minute(tmp_path, monkeypatch):
+    requested = []
+    monkeypatch.setattr(SampleRequests, "add", lambda _self, now_s, **_options: requested.append(now_s))
+
+    async def scenario(rig):
+        await start(rig)
+        await rig.declare(change_management_port(shutdown=True), driftDetectInterval="2h")
+        await rig.wait_for(lambda status: status["phase"] == "Failed", within_s=400)
+        await rig.clock.sleep(600)
+        requested.clear()
+
+        rig.is_away = True
+        rig.switch.end_sessions()
+        await rig.clock.sleep(60)
+        assert len(requested) == 1
 
     run(tmp_path, scenario)
 
