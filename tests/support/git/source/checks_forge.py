@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, cast
 
 from gitops_ctl.core.canonical import digest_bytes
@@ -143,6 +144,10 @@ class Secrets:
     async def get(self, path: str) -> JsonObject:
         self.read.append(path)
         return {"data": {"token": b64encode(self.token.encode()).decode()}}
+
+    async def list_all(self, _path: str) -> SimpleNamespace:
+        """It has no Proposals."""
+        return SimpleNamespace(items=[])
 
 
 class Events:
