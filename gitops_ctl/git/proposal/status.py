@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.gitops.proposal import MAX_REVIEWS, ProposalStatus
-from gitops_ctl.core.conditions import Condition, format_list, merge_conditions, truncate
+from gitops_ctl.core.conditions import Condition, Status, format_list, merge_conditions, truncate
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import redact_text
@@ -153,7 +153,7 @@ def _build_mergeable(merge: MergeState) -> Condition:
         message = redact_text("; ".join((_describe_unverified(merge), *merge.blocked)))
         if merge.requires_signatures:
             return Condition("Mergeable", "False", "SignatureRequired", message)
-        status = "False" if merge.blocked or merge.mergeable is False else "Unknown"
+        status: Status = "False" if merge.blocked or merge.mergeable is False else "Unknown"
         return Condition("Mergeable", status, "SignatureUnverified", message)
     if merge.blocked:
         return Condition("Mergeable", "False", "Blocked", redact_text(format_list(merge.blocked)))
