@@ -6,7 +6,7 @@
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP, DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -45,6 +45,7 @@ from gitops_ctl.sync.plan import ObjectDrift, SyncPlan, SyncPlanInputs, plan_syn
 from gitops_ctl.sync.prune.plan import list_hidden, refresh_entries
 from gitops_ctl.sync.prune.run import PruneResult
 from gitops_ctl.sync.prune.step import PruneContext, prune
+from gitops_ctl.sync.staged_objects import list_staged_objects
 from gitops_ctl.sync.state import AttemptKey, SyncState
 from gitops_ctl.sync.status import DriftReport, PruneReport, SyncOutcome
 from gitops_ctl.sync.takeover import WRITING_GROUPS, find_other_owner, is_unchanged, plan_hidden_configs
@@ -317,20 +318,20 @@ def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan, takeo
     The Sync's own document is exempt, so that a commit can open the window. So is a device's configuration with a
     consent to write outside the window. Whether that consent is for this spec is checked when the write is granted.
     So are `takeovers`, which change nothing but the owner. With `stages`, each device has windows of its own, which its
-    grant obeys. All their configurations are exempt then, and for the same reason so is one that an emergency reverts.
+    grant obeys. Its objects are exempt then, and for the same reason so is a configuration that an emergency reverts.
     """
     if not context.window.closed:
         return planned
 
     reverted = context.request.revision.provenance.reverted_specs
-    has_stages = bool(context.request.sync.spec.stages)
+    staged = list_staged_objects(context.state) if context.request.sync.spec.stages else set()
     own = tuple(
         action
         for action in planned.applies
         if action.id == get_sync_id(context.request.sync)
         or action.id in takeovers
         or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
-        or (action.id.group == CONFIG_GROUP and action.id.kind in DRIVER_BY_CONFIG_KIND and has_stages)
+        or action.id in staged
         or (action.id.group == CONFIG_GROUP and (action.desired.file, action.id.name) in reverted)
     )
 

@@ -26,7 +26,6 @@ class StagedSite(GuardedSite):
             self.edit_document(
                 "CiscoDevice", name, lambda item, site=site: item["metadata"].setdefault("labels", {}).update(site=site)
             )
-        self.commit_server("")
         self.set_stages(ALWAYS)
 
     def edit_document(self, kind, name, edit):
@@ -76,6 +75,8 @@ def test_a_commit_soaks_on_the_pilot_over_a_restart_and_then_follows_the_windows
     stage = site.read_statuses()["access-2"]["grant"]["stage"]
     assert stage["waitsFor"] == "access-1"
     assert re.search(r"stage +europe\nwindow +open\n", site.system.run("explain", "device/access-2").text)
+    devices = system.api.store.all(("cisco.vk", "ciscodevices"))
+    assert {item["metadata"].get("labels", {}).get("site") for _, item in devices} == {"lab", "eu", None}
     started_s = system.loop.time()
     assert stage["notBefore"] in site.run("follow", "--timeout", "120", code=3)
     assert system.loop.time() - started_s < 60
@@ -112,6 +113,18 @@ def test_a_revert_skips_the_soak_and_a_consent_ends_the_wait_for_a_pilot_that_is
     site.run("follow")
     assert site.list_with_server("198.19.0.1") == set()
 
+    # To land it again is no return. Once it is taken back on the pilot alone, it goes no further.
+    site.git("revert", "--no-commit", "HEAD")
+    assert "No earlier stage" not in site.commit_server("")
+    assert site.list_with_server("198.19.0.1") == {"access-1"}
+    site.edit("access-1", "no ntp server 198.19.0.1")
+    site.commit_server("")
+    system.wait(SOAK_S)
+    assert site.list_waits() == {"access-2": "StageBlocked"}
+    site.edit("access-2", "no ntp server 198.19.0.1")
+    site.commit_server("")
+    assert site.list_waits() == {}
+
     system.network.switches["access-1"].set_power(is_on=False)
     site.commit_server("198.19.0.2", "access-1", "access-2")
     system.wait(120)
@@ -128,7 +141,7 @@ def test_a_pilot_that_relies_on_a_later_stage_goes_after_it(site):
     site.edit("dist-1", f"int gi1/0/2; {ADD}")
     site.edit("access-1", f"vlan {CAMERAS}; exit; int gi1/0/1; {ADD}; int gi1/0/7; switchport access vlan {CAMERAS}")
     text = site.run("commit", "--yes")
-    assert "access-1 relies on dist-1, of a later stage" in text, text
+    assert "access-1 relies on a write in the stage europe" in text, text
     site.run("follow")
     written = {name: site.read_statuses()[name]["outcome"]["at"] for name in ("dist-1", "access-1")}
     assert written["dist-1"] < written["access-1"]

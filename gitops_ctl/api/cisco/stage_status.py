@@ -17,8 +17,8 @@ class RunningSoak(Model):
 
     change: ChangeId
     """A commit, or the value of a secret as in `plan.newSecrets`."""
-    since: Timestamp
-    """Since when the device has been in sync with it."""
+    since: Timestamp | None = None
+    """Since when the device has been in sync with it. Absent until the soak can start again."""
 
 
 class SoakRecord(Model):
@@ -29,7 +29,7 @@ class SoakRecord(Model):
     in_sync_since: Timestamp | None = None
     """Since when it was in sync then."""
     running: Annotated[tuple[RunningSoak, ...], Field(max_length=MAX_SOAKS)] = ()
-    """The soaks that are under way."""
+    """The soaks that are not over."""
     finished: Annotated[tuple[ChangeId, ...], Field(max_length=MAX_SOAKS)] = ()
     """The changes whose soak is over."""
 

@@ -54,6 +54,12 @@ class EarlierCommits:
         except Refused:  # a commit that a recovery skipped may be malformed, and no write waits for the record
             return {}
 
+    def is_taken_back(self, gap: RecordGap, commit: str) -> bool:
+        """Return True if the spec of `gap.new` lacks all or a part of the change that `commit` made to it."""
+        with suppress(Refused):  # a commit that a recovery skipped may be malformed
+            return self._judge_commit(gap, commit) == "Replaced"
+        return False
+
     def find_network_edit(self, holder: str, tip: str, changes: Collection[str]) -> str:
         """Return the newest commit after `holder` that changes cables or facts; "" if one of `changes` is newer."""
         with suppress(NotFound, Refused):  # no write waits for the record

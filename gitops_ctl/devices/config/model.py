@@ -23,6 +23,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     SecretValue,
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
+from gitops_ctl.api.cisco.stage_status import SoakRecord
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.api.view import view_as
@@ -49,6 +50,8 @@ OUTAGE: Final = "Outage"
 
 LARGE_CHANGE: Final = 16
 """A commit that changes more objects than this takes fewer status writes for each of them."""
+
+_NO_SOAKS: Final = SoakRecord.model_construct()
 
 
 class GrantDecision(NamedTuple):
@@ -205,6 +208,11 @@ class ConfigState:
             return grant.pending_outages or ()
         due = (item.value for item in grant.due_consents or () if item.annotation == ANNOTATION_ALLOW_OUTAGE)
         return (PendingOutage(commits=grant.outage_commits, consent=next(due, "")),)
+
+    @property
+    def stored_soaks(self) -> SoakRecord:
+        """`grant.stage.soak`, or an empty record."""
+        return (self.grant.stage.soak if self.grant and self.grant.stage else None) or _NO_SOAKS
 
     @property
     def is_granted(self) -> bool:

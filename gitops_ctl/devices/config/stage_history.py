@@ -1,31 +1,42 @@
-"""Asks Git what the stages need: which commits were merged together, and which writes return to earlier data."""
+"""Asks Git what the stages need: which commits were merged together or taken back, and which writes are returns."""
 
 import asyncio
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, get_object
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.config.earlier_commits import CommitCache, EarlierCommits
 from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.guard import OpenStore, get_version
-from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
+from gitops_ctl.devices.config.outages.returns import is_return
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
+from gitops_ctl.devices.config.plan.records import RecordGap
+from gitops_ctl.devices.config.plan.soaks import ANY_COMMIT, Delivery, list_deliveries
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 _MAX_COMMITS_READ: Final = 1000
-_BESIDE_DATA: Final = ("cli", "secretRefs", "removals")
 
 
 class _DueWrite(NamedTuple):
     version: ConfigVersion
     written: tuple[str, ...]
+
+
+class _EarlierChange(NamedTuple):
+    """A commit that has changed the configuration `key`, whose spec is now that of `gap.new`."""
+
+    key: NamespacedName
+    source: NamespacedName
+    gap: RecordGap
+    commit: str
 
 
 class StageHistory:
@@ -38,9 +49,10 @@ class StageHistory:
         self._tips: dict[NamespacedName, str] = {}
         self._merges: dict[str, str] = {}
         self._returns: dict[_DueWrite, bool] = {}
+        self._taken_back: dict[_EarlierChange, bool] = {}
 
     async def complete(self, fleet: FleetState) -> FleetState:
-        """Return a fleet with its `merges` and `returning`. Raises GitopsError if a repository cannot be read."""
+        """Return a fleet with `merges`, `returning` and `taken_back`. Raises GitopsError if a repository is unreadable."""
         due: dict[NamespacedName, dict[NamespacedName, _DueWrite]] = defaultdict(dict)
         for config in fleet.configs:
             declared = fleet.declarations.get(config.key)
@@ -59,7 +71,21 @@ class StageHistory:
         asked = {key: write for writes in due.values() for key, write in writes.items() if write in self._returns}
         self._returns = {write: self._returns[write] for write in asked.values()}
         returning = {key for key, write in asked.items() if self._returns[write]}
-        return replace(fleet, merges=self._merges, returning=returning)
+        return replace(fleet, merges=self._merges, returning=returning, taken_back=await self._read_taken_back(fleet))
+
+    async def _read_taken_back(self, fleet: FleetState) -> set[tuple[NamespacedName, str]]:
+        changes = _list_earlier_changes(fleet, self._merges)
+        unknown = [change for change in changes if change not in self._taken_back]
+        for source in {change.source for change in unknown}:
+            if revision := self._revisions.get(source):
+                await asyncio.to_thread(self._judge, revision, [item for item in unknown if item.source == source])
+        self._taken_back = {change: self._taken_back[change] for change in changes if change in self._taken_back}
+        return {(change.key, change.commit) for change, is_gone in self._taken_back.items() if is_gone}
+
+    def _judge(self, revision: AcceptedRevision, changes: Sequence[_EarlierChange]) -> None:
+        with self._open_store(revision) as store:
+            reader = EarlierCommits(store, self._documents, CommitCache())
+            self._taken_back |= {change: reader.is_taken_back(change.gap, change.commit) for change in changes}
 
     def _read(self, revision: AcceptedRevision, writes: Sequence[_DueWrite]) -> None:
         with self._open_store(revision) as store:
@@ -68,6 +94,29 @@ class StageHistory:
             files = NetworkFiles(store, self._documents)
             tree = files.find_tree(revision.commit)
             self._returns |= {write: is_return(files, write.version, write.written, tree=tree) for write in writes}
+
+
+def _list_earlier_changes(fleet: FleetState, merges: Mapping[str, str]) -> list[_EarlierChange]:
+    """Return the commits that a later stage lacks, for each configuration that another merge has changed since."""
+    staged = [config for config in fleet.configs if config.key in fleet.stages and config.key in fleet.declarations]
+    deliveries = {config.key: list_deliveries(config, fleet.declarations[config.key]) for config in staged}
+    last_stages: dict[str, int] = defaultdict(int)
+    for key, own in deliveries.items():
+        for commit, delivery in own.items():
+            if delivery is Delivery.LACKED and commit != ANY_COMMIT:
+                last_stages[commit] = max(last_stages[commit], fleet.stages[key].number)
+
+    changes = []
+    for key, own in deliveries.items():
+        declared = fleet.declarations[key]
+        if not declared.commit or declared.source is None:
+            continue
+        gap = RecordGap(declared.file, key.name, "", declared.commit, ())
+        for commit in own:
+            is_earlier = merges.get(commit, commit) != merges.get(declared.commit, declared.commit)
+            if is_earlier and fleet.stages[key].number < last_stages.get(commit, 0):
+                changes.append(_EarlierChange(key, declared.source, gap, commit))
+    return changes
 
 
 def list_merged(store: ObjectStore, tip: str, *, since: str) -> dict[str, str]:
@@ -88,18 +137,3 @@ def list_merged(store: ObjectStore, tip: str, *, since: str) -> dict[str, str]:
                 continue
         break
     return merges
-
-
-def is_return(files: NetworkFiles, version: ConfigVersion, written: Sequence[str], *, tree: str) -> bool:
-    """Return True if `version`, in `tree`, gives a device nothing but what it had before its last write.
-
-    `written` has the commits of its last two writes, the newer one first.
-    """
-    had = [files.find_version(commit, version, tree=tree) for commit in written]
-    if not had or had[0] is None or not files.is_return(ConfigWrite(had[0], version), written):
-        return False
-
-    # The data is the same, but a commit that still waits may have added a CLI block, a secret or a removal.
-    spec = get_object(files.read_object(version), "spec")
-    earlier = [get_object(files.read_object(item), "spec") if item else EMPTY for item in had]
-    return all(not spec.get(name) or any(spec[name] == item.get(name) for item in earlier) for name in _BESIDE_DATA)

@@ -20,6 +20,7 @@ class Stage(NamedTuple):
     soak: timedelta = timedelta()
     selector: JsonObject = EMPTY
     windows: Sequence[JsonObject] = ()
+    earlier: Sequence[Stage] = ()
 
 
 def read_stages(sync: JsonObject) -> list[Stage]:
@@ -30,17 +31,19 @@ def read_stages(sync: JsonObject) -> list[Stage]:
 
     key = NamespacedName.from_object(sync)
     shared = get_objects(sync, "spec", "windows")
-    return [
-        Stage(
+    stages: list[Stage] = []
+    for item in (*declared, {"name": LAST_STAGE}):
+        stage = Stage(
             sync=key,
-            number=number,
-            name=get_str(stage, "name"),
-            soak=timedelta(seconds=to_seconds(get_str(stage, "soak") or "0s")),
-            selector=get_object(stage, "selector"),
-            windows=_join_windows(get_objects(stage, "windows"), shared),
+            number=len(stages),
+            name=get_str(item, "name"),
+            soak=timedelta(seconds=to_seconds(get_str(item, "soak") or "0s")),
+            selector=get_object(item, "selector"),
+            windows=_join_windows(get_objects(item, "windows"), shared),
+            earlier=tuple(stages),
         )
-        for number, stage in enumerate((*declared, {"name": LAST_STAGE}))
-    ]
+        stages.append(stage)
+    return stages
 
 
 def _join_windows(own: Sequence[JsonObject], shared: Sequence[JsonObject]) -> tuple[JsonObject, ...]:

@@ -66,6 +66,7 @@ from gitops_ctl.sync.prune.delete import Remover
 from gitops_ctl.sync.prune.plan import explain_stop, find_candidates
 from gitops_ctl.sync.prune.run import RemovalPlan, plan_removal
 from gitops_ctl.sync.prune.step import PruneContext, prepare_removal
+from gitops_ctl.sync.staged_objects import list_staged_objects
 from gitops_ctl.sync.state import SyncState
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
@@ -132,7 +133,10 @@ async def compare(request: DiffRequest) -> CheckoutComparison:
     )
     window = get_window_state(sync, now=request.cluster.client.clock.wall())
     key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
-    return CheckoutComparison(key, sort_items([*items, *removals.items]), removals, window=window.closed)
+    found = sort_items([*items, *removals.items])
+    changed = {item.object for item in found if item.action is not DiffAction.SAME}
+    is_exempt = bool(sync.spec.stages) and changed <= list_staged_objects(state)
+    return CheckoutComparison(key, found, removals, window="" if is_exempt else window.closed)
 
 
 def build_rejected_item(desired: DesiredManifest, error: ServerRefused, *, as_sync: bool) -> DiffItem:

@@ -47,11 +47,11 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import WriteWindow, read_hostname
 from gitops_ctl.devices.config.outages.consent import has_window_consent
 from gitops_ctl.devices.config.outages.files import DeviceSummary, NetworkFiles
+from gitops_ctl.devices.config.outages.returns import is_return
 from gitops_ctl.devices.config.outages.versions import ConfigVersion
 from gitops_ctl.devices.config.plan.order import WriteWait
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.devices.config.reasons import ConfigReason
-from gitops_ctl.devices.config.stage_history import is_return
 from gitops_ctl.devices.config.unsaved import describe_unsaved
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
@@ -361,12 +361,12 @@ def forecast_waves(
             closed[device] = opening
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
     paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
-    stages = list(describe_stages([item for item in writes if item.emergency is None], now))
+    unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
+    stages = describe_stages(writes, outages, unenforced=unenforced, now=now)
     if not changes and not paused and not stages:
         return None
 
     # Ask what waits now, and what still does once the windows are open.
-    unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
     waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
     opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
     blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits

@@ -1,75 +1,84 @@
 """Describe how a draft takes the stages of its Sync, and find the groups that their windows keep apart. No I/O."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.ids import NamespacedName, sort_names
-from gitops_ctl.devices.config.cached import read_state
-from gitops_ctl.devices.config.plan.soaks import is_off
+from gitops_ctl.devices.config.model import ConfigState
+from gitops_ctl.devices.config.plan.stages import FleetStages
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.rules.stages import Stage
 from gitops_ctl.documents.rules.windows import find_common_opening
 from gitops_ctl.workflows.changes.groups import list_group_members
-from gitops_ctl.workflows.changes.waits import DraftWrite, find_carried_wait
+from gitops_ctl.workflows.changes.waits import DraftWrite, find_carried_wait, plan_draft
 
 
-def describe_stages(writes: Sequence[DraftWrite], now: datetime) -> Iterator[str]:
-    """Yield lines with the devices of each stage, and with those that do not simply go in their own."""
-    own = {item.device: item.stage for item in writes if item.stage and item.change}
-    stages = dict(own)
-    notes = []
-    for members in _list_groups(writes):
-        latest = max((item.stage for item in members if item.stage), key=lambda stage: stage.number)
+def describe_stages(
+    writes: Sequence[DraftWrite],
+    outages: Mapping[NamespacedName, str],
+    *,
+    unenforced: Collection[NamespacedName],
+    now: datetime,
+) -> list[str]:
+    """Return lines with the devices of each stage, and with those that do not simply go in their own."""
+    staged = [item for item in writes if item.stage and item.emergency is None]
+    if not staged:
+        return []
+    fleet, _ = plan_draft(writes, outages, unenforced=unenforced, now=now)
+    planner = FleetStages(fleet)
+    configs = {config.key: config for config in fleet.configs}
+    changed = [item for item in staged if item.change]
+
+    lines = list(_describe_order({item.device: planner.get_stage(configs[item.key]) for item in changed}))
+    for members in _list_groups(staged):
+        latest = planner.get_stage(configs[members[0].key])
         if any(item.stage != latest for item in members):
-            stages |= {item.device: latest for item in members if item.change}
-            notes.append(f"The group of {_name(members)} takes the stage {latest.name}, the latest of its members.")
+            lines.append(f"The group of {_name(members)} takes the stage {latest.name}, the latest of its members.")
 
-    passing = [item for item in writes if item.device in own and (item.has_window_consent or item.is_return)]
-    yield from _describe_order({item.device: stages[item.device] for item in writes if item.device in own}, passing)
-    yield from notes
-    for item in writes:
-        yield from _describe_exceptions(item, stages, now)
+    passing = [item for item in changed if not planner.list_due(configs[item.key]) and not find_carried_wait(item, now)]
+    if returning := [item for item in passing if item.is_return]:
+        lines.append(
+            f"No earlier stage is awaited for {_name(returning)}: this is the data from before the last write."
+        )
+    if consenting := [item for item in passing if item.has_window_consent and not item.is_return]:
+        lines.append(f"No earlier stage is awaited for {_name(consenting)}, by the consent outside-window.")
+
+    for item in staged:
+        lines += _describe_exceptions(item, configs[item.key], planner, now)
+    return lines
 
 
-def _describe_order(stages: Mapping[NamespacedName, Stage], passing: Sequence[DraftWrite]) -> Iterator[str]:
+def _describe_order(stages: Mapping[NamespacedName, Stage]) -> Iterator[str]:
     by_stage: dict[tuple[NamespacedName, int], list[NamespacedName]] = defaultdict(list)
     for device, stage in stages.items():
         by_stage[stage.sync, stage.number].append(device)
 
     for (sync, number), devices in sorted(by_stage.items()):
         stage = stages[devices[0]]
-        is_followed = any(other == sync and later > number for other, later in by_stage)
-        soak = (
-            f", and then a soak of {format_duration(stage.soak.total_seconds())}" if stage.soak and is_followed else ""
-        )
-        yield f"Stage {stage.name}: {format_list(sort_names(device.name for device in devices))}{soak}."
-
-    if returning := [item for item in passing if item.is_return]:
-        yield f"No earlier stage is awaited for {_name(returning)}: this is the data from before the last write."
-    if consenting := [item for item in passing if not item.is_return]:
-        yield f"No earlier stage is awaited for {_name(consenting)}, by the consent outside-window."
+        line = f"Stage {stage.name}: {format_list(sort_names(device.name for device in devices))}"
+        if stage.soak and any(other == sync and later > number for other, later in by_stage):
+            line += f", and then a soak of {format_duration(stage.soak.total_seconds())}"
+        yield f"{line}."
 
 
-def _describe_exceptions(item: DraftWrite, stages: Mapping[NamespacedName, Stage], now: datetime) -> Iterator[str]:
+def _describe_exceptions(item: DraftWrite, config: ConfigState, planner: FleetStages, now: datetime) -> Iterator[str]:
     name = item.device.name
-    if item.stage and item.has_window_consent and item.write.config and is_off(read_state(item.write.config)):
-        yield f"While {name} is not reachable, the stages after {item.stage.name} go on without it, in their windows."
-    if item.change is None or item.device not in stages:
+    own = planner.get_stage(config)
+    if item.has_window_consent and planner.is_excused(config):
+        yield f"While {name} is not reachable, the stages after {own.name} go on without it, in their windows."
+    if item.change is None:
         return
 
     if wait := find_carried_wait(item, now):
         change = f"commit {wait.commit[:12]}" if wait.commit else "an earlier change"
         until = f", whose soak ends at {wait.not_before}" if wait.not_before else ""
         yield f"The write of {name} also carries {change}, which still waits for {wait.waits_for}{until}."
-
-    number = stages[item.device].number
-    if later := [device.name for device in item.change.after if device in stages and stages[device].number > number]:
-        first = format_list(sort_names(later))
-        yield f"{name} relies on {first}, of a later stage. It waits for that write, and holds no stage meanwhile."
+    if (held := planner.find_held_stage(config)).number > own.number:
+        yield f"{name} relies on a write in the stage {held.name}. It waits for that, and holds no stage meanwhile."
 
 
 def list_unwritable_groups(writes: Sequence[DraftWrite], now: datetime) -> Iterator[Diagnostic]:

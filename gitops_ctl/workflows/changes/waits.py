@@ -22,11 +22,15 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.api.cisco.stage_status import StageStatus
-from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_LEAVE_DELETED
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+    ANNOTATION_LEAVE_DELETED,
+)
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_bool, get_object, get_str
-from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.cached import add_status
 from gitops_ctl.devices.config.emergency import add_exemptions
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite
@@ -50,6 +54,7 @@ from gitops_ctl.workflows.changes.groups import list_group_members
 
 _DRAFT: Final = "0" * 40
 """Stands for the commit, which is not made yet."""
+_LONG_AGO: Final = "1970-01-01T00:00:00Z"
 _NEW_PLAN: Final = "sha256:" + "0" * 64
 """Stands for the digest of a plan that the worker has not made yet."""
 
@@ -96,8 +101,20 @@ def plan_waits(
     `outages` has the reason for each device that the judge of outages holds. `unenforced` are the other configurations
     that the draft changes.
     """
+    _, waits = plan_draft(writes, outages, unenforced=unenforced, now=now)
+    return {item.device: waits[item.device] for item in writes if item.change and item.device in waits}
+
+
+def plan_draft(
+    writes: Sequence[DraftWrite],
+    outages: Mapping[NamespacedName, str],
+    *,
+    unenforced: Collection[NamespacedName],
+    now: datetime,
+) -> tuple[FleetState, dict[NamespacedName, str]]:
+    """Return the planner's inputs with the draft in them, and by device the reason of each wait that follows."""
     touched = {*(item.key for item in writes), *unenforced}
-    drafted = [_apply_draft(item, touched) for item in writes]
+    drafted = [_apply_draft(item, touched, now) for item in writes]
     holds = {
         item.key: OutageHold("", reason=outages[item.device], first=_list_first(item))
         for item in writes
@@ -126,7 +143,7 @@ def plan_waits(
                 reason = GrantReason.OTHER_WRITE_BLOCKED if is_blocked else GrantReason.OTHER_WRITE_FIRST
                 behind[item.key] = OutageHold("", reason=reason, first=_list_first(item))
         if not behind:
-            return {item.device: waits[item.device] for item in writes if item.change and item.device in waits}
+            return fleet, waits
         fleet = replace(fleet, outages={**fleet.outages, **behind})
 
 
@@ -178,7 +195,9 @@ def _read_device(write: PlannedWrite) -> DeviceState:
     )
 
 
-def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple[ConfigState, DeclaredConfig]:
+def _apply_draft(
+    item: DraftWrite, touched: Collection[NamespacedName], now: datetime
+) -> tuple[ConfigState, DeclaredConfig]:
     """Return the state of a configuration once its worker has read the draft, and what Git then declares for it."""
     spec = item.write.new
 
@@ -213,7 +232,7 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
         is_writing=live.is_lost,  # any other write ends before this one
     )
     if not live.is_lost and (reason := _find_lasting_reason(item, live.grant)):
-        blocked = Outcome(generation=generation, result="Blocked", reason=reason, at="1970-01-01T00:00:00Z")
+        blocked = Outcome(generation=generation, result="Blocked", reason=reason, at=_LONG_AGO)
         config = replace(config, plan=None, outcome=blocked)
 
     consents = ((kind, spec.settings.get(annotation)) for kind, annotation in CONSENT_ANNOTATION_BY_TYPE.items())
@@ -229,9 +248,16 @@ def _apply_draft(item: DraftWrite, touched: Collection[NamespacedName]) -> tuple
         consents=tuple(GrantedConsent(type=kind, digest=digest) for kind, given in consents if given == digest != ""),
         allowed_halt=spec.settings.get(ANNOTATION_ALLOW_HALTED_CHANGE, ""),
         has_window_consent=item.has_window_consent,
+        # The preview does not know when an earlier consent was given, and so takes it as used if there was a write.
+        window_consent_at=to_rfc3339(now) if _is_new_consent(item.write) else _LONG_AGO,
         ignores_window=item.has_window_consent and not (item.keeps_spec and live.is_settled),
     )
     return config, add_exemptions(declaration, config, item.emergency)
+
+
+def _is_new_consent(write: PlannedWrite) -> bool:
+    given = write.old.settings.get(ANNOTATION_ALLOW_OUTSIDE_WINDOW) if write.old else None
+    return write.new.settings.get(ANNOTATION_ALLOW_OUTSIDE_WINDOW) != given
 
 
 def _select_group(item: DraftWrite, touched: Collection[NamespacedName]) -> ChangeGroup | None:

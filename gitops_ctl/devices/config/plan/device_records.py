@@ -12,6 +12,8 @@ from msgspec import Struct, structs
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_FORMER_NODES, Grant, Halt, PendingOutage
+from gitops_ctl.api.cisco.stage_status import RunningSoak, SoakRecord, StageStatus
+from gitops_ctl.api.names import LAST_STAGE
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig
@@ -29,6 +31,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
         is_held: its next write waits for the consent `after-restore`.
         outages: those that hold it.
         halts: its last failure, and the one that halts it.
+        soaking: the changes that it has, and whose soak later stages wait for.
     """
 
     commit: str
@@ -39,6 +42,7 @@ class DeviceRecord(Struct, frozen=True, kw_only=True, omit_defaults=True, rename
     is_held: bool = False
     outages: tuple[dict[str, Any], ...] = ()
     halts: tuple[dict[str, Any], ...] = ()
+    soaking: tuple[str, ...] = ()
 
     def list_halts(self) -> list[Halt]:
         return [Halt.model_validate(halt) for halt in self.halts]
@@ -58,12 +62,16 @@ def resume_config(config: ConfigState, record: DeviceRecord | None) -> ConfigSta
         return config
 
     grant = config.grant or Grant(generation=0, state="Waiting", reason=GrantReason.PLAN_PENDING.value)
-    known = {
+    known: dict[str, object] = {
         "base_commit": record.commit,
         "halt": grant.halt or next((halt for halt in record.list_halts() if not halt.secret), None),
         "pending_outages": tuple(parse(PendingOutage, outage) for outage in record.outages) or None,
         "restore": "Held" if record.is_held else grant.restore,
     }
+    if record.soaking:  # they start again, because nobody has watched the device meanwhile
+        running = tuple(RunningSoak(change=change) for change in record.soaking)
+        known["stage"] = StageStatus(name=LAST_STAGE, soak=SoakRecord(running=running))
+
     # The earlier grant is not the stored one, so its generation must not be current.
     resumed = replace(config, grant=grant.model_copy(update={**known, "generation": 0}))
     return mark_resumed(resumed, is_same_chassis=record.replacement == config.replacement)
@@ -127,6 +135,7 @@ def build_record(
         is_held=config.grant is not None and config.grant.restore == "Held",
         outages=tuple(dict(outage.to_dict()) for outage in config.stored_outages),
         halts=tuple(dict(halt.to_dict()) for halt in halts),
+        soaking=tuple(item.change for item in config.stored_soaks.running),
     )
 
 

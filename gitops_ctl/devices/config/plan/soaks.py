@@ -33,7 +33,7 @@ class Delivery(enum.Enum):
 
 def list_deliveries(config: ConfigState, declaration: DeclaredConfig) -> dict[str, Delivery]:
     """Return what became of each recent commit on a device, newest first; nothing unless it is enforced."""
-    if (declaration.drift_policy or config.drift_policy) != "revert":
+    if not is_enforced(config, declaration):
         return {}
 
     deliveries = _read_records(config, declaration)
@@ -89,9 +89,15 @@ def is_off(config: ConfigState) -> bool:
     return config.is_unreachable or config.is_lost
 
 
-def get_stored_soaks(config: ConfigState) -> SoakRecord | None:
-    """Return `grant.stage.soak`."""
-    return config.grant.stage.soak if config.grant and config.grant.stage else None
+def is_enforced(config: ConfigState, declaration: DeclaredConfig) -> bool:
+    """Return True if Git wants a device written. If it declares no valid spec, the live one counts."""
+    return (declaration.drift_policy or config.drift_policy) == "revert"
+
+
+def list_kept_commits(config: ConfigState, declaration: DeclaredConfig) -> set[str | None]:
+    """Return the unwritten commits whose whole change the live spec of a configuration still has."""
+    records = build_records(config, declaration) or ()
+    return {declaration.commit, *(item.commit for item in records if item.result == "Current")}
 
 
 def update_soaks(config: ConfigState, soaks: Mapping[str, timedelta], now: datetime) -> SoakRecord:
@@ -99,28 +105,32 @@ def update_soaks(config: ConfigState, soaks: Mapping[str, timedelta], now: datet
 
     Drift, a failure or an outage of the device starts the running soaks again. One that is over stays so.
     """
-    stored = get_stored_soaks(config) or SoakRecord()
+    stored = config.stored_soaks
     finished = [change for change in soaks if change in stored.finished]
     if _is_disturbed(config):
-        return stored.model_copy(update={"running": (), "finished": tuple(finished)})
+        stopped = tuple(RunningSoak(change=change) for change in soaks if change not in finished)
+        return stored.model_copy(update={"running": stopped[:MAX_SOAKS], "finished": tuple(finished)})
 
     # The status tells since when the device is in sync. A later time without a new write is the end of a disturbance.
-    running = {item.change: item.since for item in stored.running}
+    running = {item.change: item.since for item in stored.running if item.since}
     start = to_rfc3339(now)
     in_sync_since = _find_in_sync_time(config)
     if in_sync_since > (stored.in_sync_since or ""):
         start = in_sync_since
-        if config.generation == stored.generation and soaks.keys() <= {*running, *finished}:
+        if config.generation == stored.generation and soaks.keys() <= {
+            *(item.change for item in stored.running),
+            *finished,
+        }:
             running = {}
     if in_sync_since:
         stored = stored.model_copy(update={"generation": config.generation, "in_sync_since": in_sync_since})
 
     unfinished = []
     for change, length in soaks.items():
-        # A newer change that is on its way keeps a soak running, but hides whether the device is in sync to start one.
-        if change in finished or not (in_sync_since or change in running):
+        if change in finished:
             continue
-        since = running.get(change, start)
+        # A newer change that is on its way keeps a soak running, but hides whether the device is in sync to start one.
+        since = running.get(change, start if in_sync_since else None)
         if has_expired(since, now, length):
             finished.append(change)
         else:
@@ -133,7 +143,7 @@ def update_soaks(config: ConfigState, soaks: Mapping[str, timedelta], now: datet
 def compute_stage_delay_s(fleet: FleetState, *, at_most_s: float) -> float | None:
     """Return the seconds until a soak that holds a write ends, but `at_most_s`; None if no soak or wait is stored."""
     stored = [config.grant.stage for config in fleet.configs if config.grant and config.grant.stage]
-    if not any(stage.waits_for or (stage.soak and stage.soak.running) for stage in stored):
+    if not any(stage.waits_for or (stage.soak and any(item.since for item in stage.soak.running)) for stage in stored):
         return None
     ends = {from_rfc3339(stage.not_before) for stage in stored if stage.not_before}
     return min([at_most_s, *((end - fleet.now).total_seconds() for end in ends if end > fleet.now)])
@@ -148,6 +158,8 @@ def _find_in_sync_time(config: ConfigState) -> str:
 
 def _is_disturbed(config: ConfigState) -> bool:
     """Return True if a device is not in sync, and the cause is not just a newer change that is on its way."""
+    if config.drift_policy != "revert":
+        return True
     if is_off(config) or config.has_failed or config.has_unverified or config.wants_held_repair:
         return True
     return config.is_settled and not config.new_secrets and config.ready_reason != ConfigReason.IN_SYNC

@@ -8,7 +8,7 @@ from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision
 from gitops_ctl.devices.config.plan.consents import find_wait_reason
 from gitops_ctl.devices.config.plan.messages import describe_closed_window, format_window_consent
-from gitops_ctl.devices.config.plan.soaks import ANY_COMMIT, is_off
+from gitops_ctl.devices.config.plan.soaks import ANY_COMMIT, is_enforced, is_off
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.wait_reasons import ends_by_itself, needs_attention
@@ -22,6 +22,8 @@ class StageHold(NamedTuple):
         is_lacked: it does not have the change yet.
         ends_at: the end of its soak, if that is running.
         obstacle: why this lasts until a person acts; empty if it ends by itself.
+        needs_consent: a consent for this device lets the later stages go on without it.
+        is_absent: its object is deleted, and `config` has only its names.
     """
 
     config: ConfigState
@@ -29,6 +31,8 @@ class StageHold(NamedTuple):
     is_lacked: bool = False
     ends_at: datetime | None = None
     obstacle: str = ""
+    needs_consent: bool = False
+    is_absent: bool = False
 
     @property
     def rank(self) -> tuple[bool, int, bool, float, str]:
@@ -41,6 +45,8 @@ def find_stage_obstacle(fleet: FleetState, config: ConfigState, decision: GrantD
     """Say why a device does not get a change or come into sync without a person; "" if it does."""
     if is_off(config):
         return "is not reachable"
+    if not is_enforced(config, fleet.declarations[config.key]):
+        return "is no longer enforced"
     if config.has_failed and not (config.wants_slot or config.is_writing):
         return "has a failed write"
 
@@ -48,7 +54,7 @@ def find_stage_obstacle(fleet: FleetState, config: ConfigState, decision: GrantD
     if reason == GrantReason.SUPERSEDED:
         reason = find_wait_reason(fleet, config)
     if reason == GrantReason.DEVICE_BLOCKED and config.outcome and ends_by_itself(config.outcome.reason):
-        return ""  # such as the lock of another session
+        reason = config.outcome.reason  # such as the lock of another session
     if needs_attention(reason):
         return f"waits with {reason}"
 
@@ -63,7 +69,9 @@ def find_stage_obstacle(fleet: FleetState, config: ConfigState, decision: GrantD
 def describe_stage_wait(fleet: FleetState, config: ConfigState, change: str, hold: StageHold) -> str:
     """Return the message of a grant that waits for a stage, with the way out."""
     text = f"{_name_change(config, change)} waits for the stage {hold.stage.name}: {_describe_hold(hold)}"
-    if is_off(hold.config):
+    if change in config.new_secrets:
+        text += ". A repair would carry that value, so drift stays meanwhile"
+    if hold.needs_consent:
         declaration = fleet.declarations[hold.config.key]
         renew = ", after a commit that removes its used consent," if declaration.has_window_consent else ""
         return f"{text}. To go on without it{renew or ','} {format_window_consent(hold.config, declaration)}"
@@ -82,6 +90,8 @@ def _describe_hold(hold: StageHold) -> str:
     name = hold.config.device.name
     if hold.obstacle:
         return f"{name} {hold.obstacle}"
+    if hold.is_absent:
+        return f"the Sync has yet to create the configuration of {name} again"
     if hold.ends_at:
         return f"the soak of {name} ends at {to_rfc3339(hold.ends_at)}"
     return f"{name} does not have it yet" if hold.is_lacked else f"{name} is not in sync, so its soak starts again"

@@ -22,15 +22,16 @@ from gitops_ctl.devices.config.plan.rules import decide_plan_wait
 from gitops_ctl.devices.config.plan.soaks import (
     ANY_COMMIT,
     Delivery,
-    get_stored_soaks,
+    is_enforced,
     is_off,
     list_deliveries,
+    list_kept_commits,
     list_written_secrets,
     update_soaks,
 )
 from gitops_ctl.devices.config.plan.stage_waits import StageHold, describe_stage_wait, find_stage_obstacle
 from gitops_ctl.devices.config.plan.state import Decisions, FleetState
-from gitops_ctl.documents.rules.stages import Stage
+from gitops_ctl.documents.rules.stages import Stage, select_stage
 
 _LATER_OBSTACLES: Final = SLOT_REASONS | {
     GrantReason.WINDOW_CLOSED,
@@ -56,7 +57,7 @@ class FleetStages:
         self._deliveries = {item.key: list_deliveries(item, fleet.declarations[item.key]) for item in self._configs}
         self._soaks = {config.key: self._update_soaks(config) for config in self._configs}
         self._decided: dict[NamespacedName, GrantDecision | None] = {}
-        self._holds: dict[tuple[NamespacedName, int, str, str], StageHold | None] = {}
+        self._holds: dict[tuple[object, ...], StageHold | None] = {}
         self._waits: dict[NamespacedName, _Wait] = {}
 
     def decide(self, decided: Decisions) -> dict[NamespacedName, GrantDecision]:
@@ -122,10 +123,10 @@ class FleetStages:
         return GrantDecision("Waiting", reason, describe_stage_wait(self._fleet, config, wait.change, wait.hold))
 
     def _find_wait(self, config: ConfigState) -> _Wait | None:
-        waits = (_Wait(change, hold) for change in self._list_due(config) if (hold := self._find_hold(config, change)))
+        waits = (_Wait(change, hold) for change in self.list_due(config) if (hold := self._find_hold(config, change)))
         return max(waits, key=lambda wait: wait.hold.rank, default=None)
 
-    def _list_due(self, config: ConfigState) -> list[str]:
+    def list_due(self, config: ConfigState) -> list[str]:
         """Return the changes that the next write of a configuration carries, and that have to take the stages."""
         fleet = self._fleet
         has_consent = fleet.declarations[config.key].has_window_consent and not config.is_settled
@@ -139,13 +140,40 @@ class FleetStages:
     def _find_hold(self, config: ConfigState, change: str) -> StageHold | None:
         """Return the device of an earlier stage that keeps a change from a configuration the longest, or None."""
         stage = self._get_write_stage(config)
-        key = (stage.sync, stage.number, config.key.namespace, change)
+        declaration = self._fleet.declarations[config.key]
+        is_kept = bool(self._fleet.taken_back) and change in list_kept_commits(config, declaration)
+        key = (stage.sync, stage.number, config.key.namespace, change, is_kept)
         if key not in self._holds:
             is_secret = change in config.new_secrets
             found = self._list_secret_users(change, config.key.namespace) if is_secret else self._list_changed(change)
-            holds = (self._build_hold(*item, before=stage) for item in found)
+            holds = [self._build_hold(*item, before=stage) for item in found]
+            holds += self._list_absent(stage, declaration.source)
+            if is_kept:
+                holds += self._list_taken_back(change, before=stage)
             self._holds[key] = max(filter(None, holds), key=lambda hold: hold.rank, default=None)
         return self._holds[key]
+
+    def _list_absent(self, before: Stage, source: NamespacedName | None) -> Iterator[StageHold]:
+        """Yield the devices of earlier stages whose object is deleted. Until it is back, any change may be theirs."""
+        for key, absent in self._fleet.absent.items():
+            is_declared = key in self._fleet.declarations and self._fleet.declarations[key].file
+            if absent.source != source or is_declared or not before.earlier:
+                continue
+            name = key._replace(name=absent.version.device)
+            device = self._fleet.devices.get(name)
+            if stage := select_stage(before.earlier, device.labels) if device else before.earlier[0]:
+                config = ConfigState(key=key, generation=0, created="", device=name, drift_policy="", keys=frozenset())
+                yield StageHold(config, stage, is_absent=True)
+
+    def _list_taken_back(self, commit: str, *, before: Stage) -> Iterator[StageHold]:
+        """Yield the devices of earlier stages for which a later commit has taken back the change of `commit`."""
+        for config in self._configs:
+            stage = self._fleet.stages[config.key]
+            if (config.key, commit) not in self._fleet.taken_back or not _is_earlier(stage, before):
+                continue
+            # A consent that is older than the write of that later commit was given only to hurry it.
+            if not (self.is_excused(config) or (config.is_settled and self._has_unused_consent(config))):
+                yield StageHold(config, stage, obstacle="no longer has its change in Git", needs_consent=True)
 
     def _list_changed(self, commit: str) -> list[tuple[ConfigState, str, bool]]:
         """Return the devices that a commit writes, each with its own name for the commit, and whether it lacks that."""
@@ -168,54 +196,64 @@ class FleetStages:
         return changed
 
     def _list_dropped(self, config: ConfigState) -> list[str]:
-        """Return the changes that are still soaking, although many newer ones have pushed them out of the record."""
-        stored = get_stored_soaks(config)
+        """Return the changes that are still soaking, although the record no longer shows their write.
+
+        Newer commits have pushed them out of it, the object is a new one, or it is no longer enforced.
+        """
         deliveries = self._deliveries[config.key]
-        if stored is None or not deliveries:
-            return []
-        return [item.change for item in stored.running if item.change not in deliveries]
+        changes = (item.change for item in config.stored_soaks.running)
+        return [change for change in changes if deliveries.get(change, Delivery.NEEDLESS) is Delivery.NEEDLESS]
 
     def _list_secret_users(self, value: str, namespace: str) -> Iterator[tuple[ConfigState, str, bool]]:
         """Yield the same for the new value of a secret. A device that is off has not even seen that."""
         source, _, fingerprint = value.rpartition("@")
         for config in self._configs:
-            if config.key.namespace != namespace or config.drift_policy != "revert":
+            if config.key.namespace != namespace:
                 continue
-            for item in config.secret_values:
-                if item.source == source and (item.applied != fingerprint or item.previous):
-                    yield config, value, item.applied != fingerprint
+            if value in self._list_dropped(config):
+                yield config, value, False
+            elif config.resumes and config.is_unplanned:  # its new object does not show its secrets yet
+                yield config, value, True
+            elif self._deliveries[config.key]:
+                used = (item for item in config.secret_values if item.source == source)
+                written = (item for item in used if item.applied != fingerprint or item.previous)
+                yield from ((config, value, item.applied != fingerprint) for item in written)
 
     def _build_hold(self, config: ConfigState, change: str, is_lacked: bool, *, before: Stage) -> StageHold | None:
         """Return why a device keeps a change from the stage `before`, or None if it does not."""
-        stage = self._get_lacking_stage(config) if is_lacked else self._get_soak_stage(config, change)
-        if stage.sync != before.sync or stage.number >= before.number or self._is_excused(config):
+        stage = self.find_held_stage(config) if is_lacked else self._get_soak_stage(config, change)
+        if not _is_earlier(stage, before) or self.is_excused(config):
             return None
 
         if not is_lacked:
             soaks = self._soaks[config.key] or SoakRecord()
             if change in soaks.finished or not (stage.soak or config.has_unverified):
                 return None
-            if since := next((item.since for item in soaks.running if item.change == change), ""):
+            if since := next((item.since for item in soaks.running if item.change == change), None):
                 return StageHold(config, stage, ends_at=from_rfc3339(since) + stage.soak)
         obstacle = find_stage_obstacle(self._fleet, config, self._decided.get(config.key))
-        return StageHold(config, stage, is_lacked=is_lacked, obstacle=obstacle)
+        return StageHold(config, stage, is_lacked=is_lacked, obstacle=obstacle, needs_consent=self._is_stopped(config))
 
-    def _is_excused(self, config: ConfigState) -> bool:
-        """Return True if a device is off, and a consent says not to wait for it.
+    def is_excused(self, config: ConfigState) -> bool:
+        """Return True if a device is off or no longer enforced, and Git says not to wait for it."""
+        is_retired = not self._fleet.declarations[config.key].file
+        return self._is_stopped(config) and (is_retired or self._has_unused_consent(config))
 
-        A consent that its last write has used does not say so: that very write may be why the device is off.
-        """
+    def _is_stopped(self, config: ConfigState) -> bool:
+        return is_off(config) or not is_enforced(config, self._fleet.declarations[config.key])
+
+    def _has_unused_consent(self, config: ConfigState) -> bool:
+        """Return True if the consent `outside-window` is newer than the last write, which may have cut the device off."""
         declaration = self._fleet.declarations[config.key]
-        if not is_off(config) or not declaration.has_window_consent:
-            return False
-        is_written = config.outcome is not None and config.is_settled and not declaration.is_outdated
-        return not (is_written and config.outcome and declaration.window_consent_at <= config.outcome.at)
+        ended_at = config.outcome.at if config.outcome and config.outcome.result != "Blocked" else ""
+        begun_at = config.grant.since if config.is_writing and config.grant else ""
+        return declaration.has_window_consent and declaration.window_consent_at > max(ended_at, begun_at or "")
 
     def _get_soak_stage(self, config: ConfigState, change: str) -> Stage:
         is_live = change == self._fleet.declarations[config.key].commit
         return self.get_stage(config) if is_live else self._fleet.stages[config.key]
 
-    def _get_lacking_stage(self, config: ConfigState) -> Stage:
+    def find_held_stage(self, config: ConfigState) -> Stage:
         """Return the latest stage among a configuration and all whose writes it waits for, directly or not."""
         own = self._get_write_stage(config)
         reached = {config.key: config}
@@ -261,6 +299,10 @@ def _leads_to_write(config: ConfigState, decision: GrantDecision | None) -> bool
     if decision is None or decision.reason in _LATER_OBSTACLES:
         return True
     return decision.reason == GrantReason.COMPLETED and bool(config.new_secrets)
+
+
+def _is_earlier(stage: Stage, other: Stage) -> bool:
+    return stage.sync == other.sync and stage.number < other.number
 
 
 def _get_number(stage: Stage) -> int:

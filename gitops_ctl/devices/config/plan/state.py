@@ -56,6 +56,7 @@ class FleetState:
         stages: by object, if its Sync has stages.
         merges: for a commit of a merged branch, the merge. All its commits take the stages as one.
         returning: the objects whose write only brings back the data from before the last one.
+        taken_back: objects, each with a commit whose change its spec no longer has, and that another device lacks.
         unstaged_commits: those that wait for no stage.
     """
 
@@ -77,6 +78,7 @@ class FleetState:
     stages: Mapping[NamespacedName, Stage] = field(default_factory=dict)
     merges: Mapping[str, str] = field(default_factory=dict)
     returning: Collection[NamespacedName] = ()
+    taken_back: Collection[tuple[NamespacedName, str]] = ()
     unstaged_commits: Collection[str] = ()
 
     def build_cabling(self, *, remembers: bool = False) -> Cabling:

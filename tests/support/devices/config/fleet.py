@@ -55,7 +55,7 @@ class Fleet:
         self.writes, self.reserved, self.deleted = 0, frozenset(), []
         self.windows, self.pace, self.has_default_policy = {}, None, False
         self.seen_plans = SeenPlans()
-        self.outages = {}
+        self.outages, self.absent, self.taken_back = {}, {}, set()
         self.stages, self.merges, self.returning, self.unstaged_commits = {}, {}, set(), set()
         for name in objects:
             self.add(name)
@@ -122,6 +122,8 @@ class Fleet:
             now=self.now,
             overdue=self.overdue,
             outages=self.outages,
+            absent=self.absent,
+            taken_back=self.taken_back,
             stages=self.stages,
             merges=self.merges,
             returning=self.returning,

@@ -10,9 +10,9 @@ from gitops_ctl.documents.rules.stages import Stage
 from tests.support.devices.config.fleet import DIGEST, Fleet, a_plan, key
 
 HOUR = timedelta(hours=1)
-PILOT = Stage(key("site"), 0, "pilot", 2 * HOUR)
-EUROPE = Stage(key("site"), 1, "europe", HOUR)
-OTHERS = Stage(key("site"), 2, "others")
+PILOT = Stage(key("site"), 0, "pilot", 2 * HOUR, {"matchLabels": {"site": "lab"}})
+EUROPE = Stage(key("site"), 1, "europe", HOUR, {"matchLabels": {"site": "eu"}}, earlier=[PILOT])
+OTHERS = Stage(key("site"), 2, "others", earlier=[PILOT, EUROPE])
 STAGES = {"lab1": PILOT, "lab2": PILOT, "eu1": EUROPE, "eu2": EUROPE, "us1": OTHERS}
 START = "0" * 40
 

@@ -1,5 +1,6 @@
 """Which writes wait for the earlier stages of their Sync."""
 
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -7,7 +8,9 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_COMMIT_RECORDS, SecretValue
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
-from gitops_ctl.devices.config.model import OutageHold, WriteWindow
+from gitops_ctl.devices.config.model import AbsentConfig, OutageHold, WriteWindow
+from gitops_ctl.devices.config.outages.versions import ConfigVersion
+from gitops_ctl.devices.config.plan.device_records import build_record, resume_config
 from gitops_ctl.devices.config.plan.soaks import compute_stage_delay_s
 from tests.support.devices.config.fleet import Fleet, a_plan, key
 from tests.support.devices.config.staged_fleet import HOUR, STAGES, StagedFleet
@@ -221,6 +224,62 @@ def test_the_consent_that_wrote_a_pilot_does_not_excuse_its_loss(fleet):
     assert fleet.run(hours=3) == {"eu1": BLOCKED}
     fleet.consent("lab1")
     assert fleet.run() == {}
+
+
+def test_the_consent_that_sent_a_write_does_not_excuse_a_pilot_that_was_lost_in_it(fleet):
+    fleet.commit("lab1", "eu1")
+    fleet.consent("lab1")
+    fleet.reconcile()
+    fleet.set("lab1", is_writing=True, is_lost=True)
+    fleet.reconcile()
+    fleet.commit("eu1")
+    assert fleet.run()["eu1"] == BLOCKED
+
+
+@pytest.mark.parametrize("policy", ["report", "pause"])
+def test_a_pilot_that_is_stopped_in_its_soak_holds_that_commit_until_a_consent(fleet, policy):
+    fleet.commit("lab1", "eu1")
+    fleet.run()
+    fleet.commit("lab1")
+    fleet.set("lab1", drift_policy=policy)
+    fleet.declare("lab1", drift_policy=policy)
+    fleet.commit("eu2")
+    waits = fleet.run(hours=3)
+    assert (waits["eu1"], waits.get("eu2")) == (BLOCKED, None)
+    fleet.consent("lab1")
+    assert "eu1" not in fleet.run()
+
+
+def test_a_commit_that_was_taken_back_on_the_pilot_alone_waits_until_a_consent_after_that(fleet):
+    commit = fleet.commit("lab1", "eu1")
+    fleet.run()
+    fleet.commit("lab1", reverts=commit)
+    fleet.consent("lab1")
+    fleet.taken_back = {(key("lab1"), commit)}
+    assert fleet.run(hours=3) == {"eu1": BLOCKED}
+    fleet.consent("lab1")
+    assert fleet.run() == {}
+
+
+def test_the_soak_outlasts_the_deletion_of_the_pilots_object(fleet):
+    commit = fleet.commit("lab1", "eu1")
+    fleet.run()
+    source = key("main")
+    for name in STAGES:
+        fleet.declare(name, source=source)
+    fleet.set_device("lab1", labels={**fleet.devices[key("lab1")].labels, "site": "lab"})
+    deleted = fleet.configs.pop("lab1")
+    declaration = fleet.declarations.pop(key("lab1"))
+    fleet.absent = {key("lab1"): AbsentConfig(source, ConfigVersion("lab1.yaml", "", "lab1", "lab1"), commit)}
+    fleet.now += 3 * HOUR
+    assert Fleet.reconcile(fleet) == ["Completed", PENDING, "Completed", "Completed"]
+
+    new = replace(deleted, grant=None, outcome=None, applied_commit="", written_commits=(), has_inherited=True)
+    fleet.configs = {"lab1": resume_config(new, build_record(deleted, declaration, None)), **fleet.configs}
+    fleet.declarations[key("lab1")] = declaration
+    fleet.absent = {}
+    assert fleet.run() == {"eu1": PENDING}
+    assert fleet.run(hours=2) == {}
 
 
 def test_a_write_that_relies_on_a_later_stage_holds_none_meanwhile(fleet):
