@@ -1533,7 +1533,7 @@ spec:
                             type: string
                             description: Since when it was in sync then.
                           running:
-                            description: The soaks that are under way.
+                            description: The soaks that are not over.
                             items:
                               description: A change that the device has, and whose soak is not over.
                               properties:
@@ -1542,14 +1542,14 @@ spec:
                                   maxLength: 1024
                                   type: string
                                 since:
-                                  description: Since when the device has been in sync with it.
                                   format: date-time
                                   maxLength: 35
                                   pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                                   type: string
+                                  description: Since when the device has been in sync with it. Absent until the soak can start
+                                    again.
                               required:
                               - change
-                              - since
                               type: object
                             maxItems: 300
                             type: array
