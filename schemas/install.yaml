@@ -344,6 +344,13 @@ spec:
                     - OnConflict
                     - Always
                     type: string
+                  completePullRequests:
+                    type: boolean
+                    description: 'Push the resolved files to a pull request that changes only the data, and propose those
+                      that the branch lacks.
+
+
+                      Off if omitted. `forge connect` turns it on, unless it is `false`.'
                 required:
                 - name
                 - email
@@ -616,6 +623,59 @@ spec:
                       - skipped
                       type: object
                     maxItems: 20
+                    type: array
+                  emergencies:
+                    description: The newest emergency reverts in the accepted history, oldest first.
+                    items:
+                      description: A revert that one person made without a review.
+                      properties:
+                        commit:
+                          description: ID of the revert, or of the merge that brought it in.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        revert:
+                          description: ID of the commit that the person signed.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        reverts:
+                          description: ID of the commit or merge that it takes back.
+                          maxLength: 40
+                          minLength: 40
+                          pattern: ^[0-9a-f]{40}$
+                          type: string
+                        person:
+                          description: The person who signed it.
+                          maxLength: 256
+                          type: string
+                        reason:
+                          description: The reason in its trailer.
+                          maxLength: 256
+                          type: string
+                        at:
+                          description: Time at which the manager first saw it.
+                          format: date-time
+                          maxLength: 35
+                          pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                          type: string
+                        passesDeny:
+                          description: The trust policy lets it be written during a Deny window.
+                          type: boolean
+                        isRatified:
+                          description: A second person has ratified it.
+                          type: boolean
+                      required:
+                      - commit
+                      - revert
+                      - reverts
+                      - person
+                      - reason
+                      - at
+                      type: object
+                    maxItems: 100
                     type: array
                   authoritySince:
                     maxLength: 40
@@ -1903,6 +1963,126 @@ spec:
                   type: object
                 maxItems: 32
                 type: array
+              stages:
+                description: The order in which its devices get a change, and the windows of each. Devices that none selects
+                  come last.
+                items:
+                  description: Devices that get a change together, after those of the earlier stages.
+                  properties:
+                    name:
+                      description: Name of the stage, for status and previews.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    selector:
+                      description: Selects CiscoDevices by their labels in Git. A device is in the first stage that selects
+                        it.
+                      properties:
+                        matchLabels:
+                          additionalProperties:
+                            maxLength: 63
+                            type: string
+                          description: Labels that must have exactly these values.
+                          maxProperties: 32
+                          type: object
+                          x-kubernetes-validations:
+                          - message: keys must have 1 to 96 characters
+                            rule: self.all(key, key.size() >= 1 && key.size() <= 96)
+                        matchExpressions:
+                          description: Label requirements, all of which must hold.
+                          items:
+                            description: A requirement on the labels of a CiscoDevice.
+                            properties:
+                              key:
+                                description: Label key.
+                                maxLength: 96
+                                minLength: 1
+                                type: string
+                              operator:
+                                description: How the label relates to `values`.
+                                enum:
+                                - In
+                                - NotIn
+                                - Exists
+                                - DoesNotExist
+                                type: string
+                              values:
+                                description: Label values. Required for In and NotIn; not allowed for Exists and DoesNotExist.
+                                items:
+                                  maxLength: 63
+                                  pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                                  type: string
+                                maxItems: 32
+                                type: array
+                                x-kubernetes-list-type: set
+                            required:
+                            - key
+                            - operator
+                            type: object
+                            x-kubernetes-validations:
+                            - message: In and NotIn need values, Exists and DoesNotExist take none
+                              rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && self.values.size() > 0)
+                          maxItems: 32
+                          type: array
+                      type: object
+                    soak:
+                      maxLength: 20
+                      minLength: 2
+                      pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be between 0s and 720h
+                        rule: duration(self) >= duration('0s') && duration(self) <= duration('720h')
+                      description: How long its devices must stay in sync with a change before later stages get it. Defaults
+                        to no wait.
+                    windows:
+                      description: Its `Allow` windows replace those of the Sync. A `Deny` window of either counts.
+                      items:
+                        description: A recurring period in which the Sync may, or may not, change the cluster.
+                        properties:
+                          kind:
+                            description: With `Allow` windows, the Sync writes only during one of them. `Deny` takes precedence.
+                            enum:
+                            - Allow
+                            - Deny
+                            type: string
+                          schedule:
+                            description: Start of the window, as a cron expression with five fields.
+                            maxLength: 128
+                            minLength: 9
+                            type: string
+                          duration:
+                            description: Length of the window.
+                            maxLength: 20
+                            minLength: 2
+                            pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be between 1m and 8784h
+                              rule: duration(self) >= duration('1m') && duration(self) <= duration('8784h')
+                          timeZone:
+                            default: UTC
+                            description: IANA time zone of the schedule, such as `Europe/Berlin`.
+                            maxLength: 64
+                            minLength: 1
+                            type: string
+                        required:
+                        - kind
+                        - schedule
+                        - duration
+                        type: object
+                      maxItems: 16
+                      type: array
+                  required:
+                  - name
+                  - selector
+                  type: object
+                  x-kubernetes-validations:
+                  - message: others is the stage of the devices that no stage selects
+                    rule: self.name != 'others'
+                maxItems: 16
+                type: array
               devicesAtOnce:
                 x-kubernetes-int-or-string: true
                 maximum: 10000
@@ -2012,6 +2192,9 @@ spec:
             - sourceRef
             - serviceAccountName
             type: object
+            x-kubernetes-validations:
+            - message: each stage needs a name of its own
+              rule: '!has(self.stages) || self.stages.all(a, self.stages.exists_one(b, b.name == a.name))'
           status:
             description: Result of the last reconcile.
             properties:
@@ -2885,8 +3068,8 @@ spec:
                 pattern: ^[a-z0-9]([-a-z0-9./]*[a-z0-9])?$
                 type: string
               changes:
-                description: Edits to propose. Without these and `revert`, the pull request is closed, unless a user changed
-                  it.
+                description: Edits to propose. Without these or one of the next three, the pull request is closed, unless
+                  a user changed it.
                 items:
                   description: One edit to one file.
                   properties:
@@ -2958,6 +3141,15 @@ spec:
                 pattern: ^[0-9a-f]{40}$
                 type: string
                 description: A commit of the base branch to take back, instead of `changes`.
+              resolve:
+                type: boolean
+                description: Write the resolved files of the base branch that do not match their data, instead of `changes`.
+              ratify:
+                maxLength: 40
+                minLength: 40
+                pattern: ^[0-9a-f]{40}$
+                type: string
+                description: An emergency commit whose ratification to add, instead of `changes`.
               expires:
                 format: date-time
                 maxLength: 35
