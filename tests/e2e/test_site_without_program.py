@@ -34,6 +34,7 @@ async def reload_until(browser, url, selector, text=""):
             await browser.open(url)
             if any(text in found for found in await browser.read_texts(selector)):
                 return
+            await asyncio.sleep(1)  # each load costs the forge and the browser much CPU
 
 
 async def press(browser, text):
@@ -64,11 +65,11 @@ async def add_vlan_in_browser(directory, variables):
         await browser.click(".js-btn-review")
         await browser.click("button[value=approve]")
         await reload_until(browser, pull, ".comment-body", "ready to merge")
-        await reload_until(browser, pull, ".merge-section", "All checks were successful")
+        await reload_until(browser, pull, ".commit-status-header", "All checks were successful")
         await browser.wait_until("document.querySelector('.merge-button')")
         await browser.click(".merge-button button")
         await browser.click("form[action$='/merge'] button[type=submit]")
-        await reload_until(browser, pull, ".issue-state-label", "Merged")
+        await reload_until(browser, pull, ".pull-merge-box", "successfully merged")
 
 
 def wait_for_delivery(reader):
