@@ -21,7 +21,7 @@ from gitops_ctl.documents.edit.editor import Absent, YamlEdit
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.git.forge.comments import escape_quick_actions
 from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Resolve
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 
 MAX_BODY: Final = 60_000
 """Maximum characters in a pull request body. Forges truncate or reject longer ones."""

@@ -27,7 +27,7 @@ from gitops_ctl.trust.checkout import Checkout
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from gitops_ctl.trust.verdict import CommitRefused
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 
 _KNOWN_RESULTS: Final = 200
 _NO_FORGE_KEY: Final = "the trust policy has no key of the forge, so merge it on a workstation, with a signed commit"

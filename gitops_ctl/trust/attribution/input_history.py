@@ -338,7 +338,7 @@ class InputHistoryReader:
         authors = self._verifier.find_data_authors(commit, step=step)
         if authors is None:
             return [persons]
-        signers = [(name,) for name in authors.signers]
+        signers: list[tuple[str, ...]] = [(name,) for name in authors.signers]
         return [*signers, persons] if authors.has_unsigned else signers
 
     def _list_own_changes(self, commit: str) -> set[str]:

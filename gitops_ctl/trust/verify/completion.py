@@ -7,7 +7,6 @@ The verifier does not know which files are data. So everyone who has changed any
 except by giving a consent.
 """
 
-import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
@@ -25,25 +24,19 @@ from gitops_ctl.trust.policy.model import ORDINARY_VERBS, TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails
 from gitops_ctl.trust.verify.adoption import require_inspection
 from gitops_ctl.trust.verify.authorize import PolicyView, authorize_approval
+from gitops_ctl.trust.verify.completion_trailer import read_trailers
 from gitops_ctl.trust.verify.consent import CONSENT_DIRECTORY
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.scope import DataAuthors, Principal, VerificationScope
 
-TRAILER: Final = "Gitops-Completes"
-_TRAILER: Final = re.compile(rf"^{TRAILER}: ([0-9a-f]{{40}})$", re.MULTILINE)
 _DATA_VERBS: Final = ORDINARY_VERBS | {"cli", "secret"}
 """All that a change of the data can need. A consent or enforcing is a person's decision."""
 _BY_HAND: Final = "have a person with these verbs write the resolved files, with `gitops-ctl commit`"
 
 
-def format_trailers(commits: Iterable[str]) -> str:
-    """Return the lines that mark a commit as completing these ones."""
-    return "".join(f"{TRAILER}: {commit}\n" for commit in commits)
-
-
 def is_marked(raw: RawCommit) -> bool:
     """Return True if a commit has the trailer. It means something only with a proposer's signature."""
-    return _TRAILER.search(raw.message) is not None
+    return bool(read_trailers(raw.message))
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +96,7 @@ class CompletionReader:
 
     def _list_completed(self, raw: RawCommit, step: MainlineStep) -> Iterator[tuple[str, MainlineStep]]:
         """Yield the commits of the main branch that the trailers name, with all that came with them, then the branch."""
-        for named in _TRAILER.findall(raw.message):
+        for named in read_trailers(raw.message):
             if named in step:
                 continue
             if named not in self.graph.above_root or not is_ancestor(self.store, named, step.first_parent):

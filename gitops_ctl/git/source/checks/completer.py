@@ -28,7 +28,7 @@ from gitops_ctl.git.source.checks.consent_offer import ConsentOffer
 from gitops_ctl.git.source.checks.model import MergeVerdict, PullCheckRequest, PullReport, keep_offered_methods
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.signatures.signing import load_signer
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 
 _LACKS_APPROVAL: Final = (ErrorCode.PATH_NOT_AUTHORISED.reason, ErrorCode.REVIEW_REQUIRED.reason)
 
@@ -123,7 +123,7 @@ class PullCompleter:
         proposer = pull.source.spec.proposer
         assert proposer is not None
         head = pull.request.head
-        parents = (head,)
+        parents: tuple[str, ...] = (head,)
         subject = "Write the resolved files"
         if planned.merges_base:
             parents = (head, pull.request.base)

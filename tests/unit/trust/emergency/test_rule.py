@@ -15,7 +15,7 @@ from gitops_ctl.trust.emergency.declaration import PERIOD, Emergency, get_ratifi
 from gitops_ctl.trust.emergency.switch_data import find_restored_access
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.recovery.declaration import format_trailer
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 from gitops_ctl.trust.verify.first_seen import MAX_TIPS, FirstSeen
 from tests.support.trust.emergency import CONFIG, DATA, MESSAGE, ON_CALL, Night, build_files, build_policy
 from tests.support.trust.scenario import NOW, POLICY_PATH, TrustScenario, config_map

@@ -11,7 +11,7 @@ from gitops_ctl.trust.attribution.input_history import InputHistoryCache
 from gitops_ctl.trust.chain import RangeRequest, build_verifier
 from gitops_ctl.trust.changes.classify import ClassifiedChange
 from gitops_ctl.trust.verify.approval import format_approval_message
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.trust.scenario import NOW, POLICY_PATH, URL, TrustScenario, usual_team

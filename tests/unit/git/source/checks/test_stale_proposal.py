@@ -10,7 +10,7 @@ from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.proposal.resolve import write_resolved
 from gitops_ctl.git.source.resolved_files import StaleRequest
 from gitops_ctl.trust.signatures.signing import load_signer
-from gitops_ctl.trust.verify.completion import format_trailers
+from gitops_ctl.trust.verify.completion_trailer import format_trailers
 from tests.support.git.forge.fake import FakeForge
 from tests.support.git.proposal.harness import ProposalHarness
 from tests.support.git.source.completed_pulls import ACCESS, DATA, CompletedPulls, build_data, resolve
