@@ -39,6 +39,7 @@ class RangeRequest:
         stored_reviews: the merges whose evidence was stored by an earlier acceptance.
         authority_since: only the commits above this one are audited for authority (ADR 47). None means the root.
         emergencies: the emergencies up to `accepted`, oldest first. No verdict depends on them.
+        restored_tip: the first tip after a restore from a backup. The former installation may have accepted it.
     """
 
     url: str
@@ -62,6 +63,7 @@ class RangeRequest:
     accepted_policy_path: str | None = None
     authority_since: str | None = None
     emergencies: tuple[Emergency, ...] = ()
+    restored_tip: str = ""
 
     @property
     def follows_tag(self) -> bool:

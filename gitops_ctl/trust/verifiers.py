@@ -120,5 +120,5 @@ def build_scope(
         first_seen=times.get,
         revoked=revoked,
         reviews=request.reviews,
-        is_offline=not request.first_seen.tips,
+        restored_tip=request.restored_tip,
     )

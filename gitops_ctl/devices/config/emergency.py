@@ -47,7 +47,7 @@ def judge_emergency_write(files: NetworkFiles, question: EmergencyQuestion) -> E
         return None
 
     # A device that never got the reverted change has nothing to be written.
-    if files.compare(ConfigWrite(had, before)).changes_spec and not _has_same_data(files, had, version):
+    if all(files.compare(ConfigWrite(had, other)).changes_spec for other in (before, version)):
         return None
     return EmergencyWrite(emergency.person, emergency.passes_deny, is_return=_has_run(files, question, tree=links.tree))
 

@@ -11,7 +11,7 @@ from gitops_ctl.devices.config.outages.files import NetworkFiles
 from gitops_ctl.devices.config.outages.guard import OpenStore, get_version
 from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.trust.emergency.declaration import Emergency
+from gitops_ctl.trust.emergency.declaration import PERIOD, Emergency
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 
@@ -32,10 +32,13 @@ class EmergencyWrites:
         answers = {}
         for source in {declared.source for declared in declarations.values() if declared.source}:
             revision = self._revisions.get(source)
-            if revision is None or not revision.provenance.emergencies:
+            if revision is None:
                 continue
-            unstaged.update(revision.provenance.emergencies)
-            asked = list(_list_questions(fleet, source, revision.provenance.emergencies))
+            # A switch that was off for longer is no longer part of the emergency.
+            recorded = revision.provenance.emergencies
+            recent = {commit: item for commit, item in recorded.items() if fleet.now <= item.at + PERIOD}
+            unstaged.update(recent)
+            asked = list(_list_questions(fleet, source, recent)) if recent else []
             if unknown := [question for _, question in asked if question not in self._answers]:
                 self._answers |= await asyncio.to_thread(self._judge, revision, unknown)
             for config, question in asked:

@@ -64,6 +64,7 @@ def build_range_request(
         tag=None if ref.branch else tip.tag,
         policy_path=trust.policy_path,
         limit=source.spec.limits.commits_per_pass,
+        restored_tip=(snapshot.restored and snapshot.restored.tip) or "",
     )
     accepted = snapshot.accepted
     if accepted is None:

@@ -1,6 +1,6 @@
 """Keep a GitSource's record of emergencies, warn of those that nobody has ratified, and propose their ratification."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -10,7 +10,7 @@ from gitops_ctl.api.gitops import git_source
 from gitops_ctl.api.names import FIELD_MANAGER_STATUS
 from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, describe_emergency
 from gitops_ctl.core.conditions import Condition, format_list
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
@@ -19,21 +19,38 @@ from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposa
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import PROPOSAL
 from gitops_ctl.trust.emergency.declaration import Emergency, get_ratification_path
+from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict
 
 _PURPOSE: Final = "ratify"
 
 log = structlog.get_logger(__name__)
 
 
-def update_emergencies(store: ObjectStore, tree: str, emergencies: Iterable[Emergency]) -> tuple[Emergency, ...]:
-    """Return the record to store, with the ratifications in the Git tree `tree`. If it is full, ratified ones go first."""
-    kept = [
-        replace(item, is_ratified=item.is_ratified or bool(find_entry(store, tree, get_ratification_path(item.commit))))
-        for item in {item.commit: item for item in emergencies}.values()
-    ]
+def update_emergencies(store: ObjectStore, request: RangeRequest, verdict: RangeVerdict) -> tuple[Emergency, ...]:
+    """Return the record to store, with the ratifications of the accepted revision. If it is full, ratified ones go first.
+
+    A rebuilt cluster catches up in batches. While its verdict is pending, a ratification that is still ahead counts
+    too, so that an old emergency is not announced again. It never ends a warning that was given.
+    """
+    announced = {item.commit for item in request.emergencies if not item.is_ratified}
+
+    def is_ratified(commit: str) -> bool:
+        is_ahead = verdict.pending and commit not in announced and _has_ratification(store, request.tip, commit)
+        return is_ahead or _has_ratification(store, verdict.accepted or "", commit)
+
+    by_commit = {item.commit: item for item in (*request.emergencies, *verdict.emergencies)}
+    kept = [replace(item, is_ratified=is_ratified(commit)) for commit, item in by_commit.items()]
     while len(kept) > git_source.MAX_EMERGENCIES:
         kept.remove(next((item for item in kept if item.is_ratified), kept[0]))
     return tuple(kept)
+
+
+def _has_ratification(store: ObjectStore, revision: str, commit: str) -> bool:
+    try:
+        entry = find_entry(store, store.links(revision).tree, get_ratification_path(commit))
+    except NotFound, Refused:  # a tip that is not verified yet may be malformed
+        return False
+    return entry is not None and entry.is_file
 
 
 def parse_emergency(entry: git_source.EmergencyRecord) -> Emergency:
@@ -75,13 +92,13 @@ async def propose_ratifications(
     if source.spec.proposer is None:
         return
     for emergency in emergencies:
-        if emergency.commit in withdrawn:
+        if emergency.is_ratified and emergency.commit in withdrawn:
             continue
         desired = _build_proposal(source, emergency)
         path = PROPOSAL.path(desired.namespace, desired.name)
         try:
             stored = await client.find(path)
-            if not emergency.is_ratified and stored is None:
+            if not emergency.is_ratified and (stored is None or not has_change(stored)):
                 await client.apply(path, build_proposal(desired), manager=FIELD_MANAGER_STATUS, force=True)
             elif emergency.is_ratified and stored is not None and has_change(stored):
                 await client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_STATUS, force=True)
@@ -90,6 +107,8 @@ async def propose_ratifications(
             return
         if emergency.is_ratified:
             withdrawn.add(emergency.commit)
+        else:
+            withdrawn.discard(emergency.commit)
 
 
 def _build_proposal(source: git_source.GitSource, emergency: Emergency) -> DesiredProposal:

@@ -119,7 +119,7 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
 
         # From here on, both have the whole record of emergencies. The planner reads it from the provenance.
         tree = store.links(verdict.accepted).tree
-        emergencies = update_emergencies(store, tree, (*request.emergencies, *verdict.emergencies))
+        emergencies = update_emergencies(store, request, verdict)
         verdict = replace(verdict, emergencies=emergencies)
         request = replace(request, emergencies=emergencies)
 

@@ -6,7 +6,7 @@ A commit that passes a limit is no emergency. It is then judged as any other com
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import timedelta
 from functools import cached_property
 from typing import Final, Protocol
 
@@ -28,13 +28,15 @@ from gitops_ctl.trust.emergency.exact_revert import RevertComparison
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import EMERGENCY_VERB, ORDINARY_VERBS, PolicyRule, TrustPolicy
 from gitops_ctl.trust.recovery.declaration import read_recovery
-from gitops_ctl.trust.recovery.history import get_recoveries, get_stored
+from gitops_ctl.trust.recovery.history import get_stored
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails, VerifiedCommit
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.scope import Principal, VerificationScope
 
 _MAX_SEARCHED: Final = 1000
 """The change is looked for among this many first-parent commits."""
+_DRAFT_MARGIN: Final = timedelta(hours=1)
+"""A revert that the check or `commit` has passed must still be in time when the manager sees it."""
 _NAMED_CHANGE: Final = re.compile(r"^This reverts commit ([0-9a-f]{40})", re.MULTILINE)
 _REVIEW_HINT: Final = "have a colleague approve it, as any other change"
 _EXACT_HINT: Final = (
@@ -105,8 +107,7 @@ class EmergencyRule:
         change = self._find_change(revert, declared)
         if find_declared_emergency(self.store, self.graph.find_step(change)):
             raise self._build_refusal(f"it reverts {change[:12]}, which is itself an emergency commit")
-        if self._is_late(change):
-            raise self._build_refusal(f"it comes more than 72 hours after {change[:12]}, which it reverts")
+        self._require_in_time(change)
         if not any(item.kind in DEVICE_CONFIG_KINDS for item in changes):
             raise self._build_refusal("it changes the configuration of no switch")
 
@@ -179,26 +180,28 @@ class EmergencyRule:
             yield commit, diff_trees(self.store, self.store.links(links.parents[0]).tree, links.tree)
             commit = links.parents[0]
 
-    def _is_late(self, change: str) -> bool:
-        def exceeds_period(get_time: Callable[[str], datetime]) -> bool:
-            return get_time(self.step.tip) - get_time(change) > PERIOD
+    def _require_in_time(self, change: str) -> None:
+        """Require the 72 hours by the dates, which all judges share, and by the first-seen times, which nobody can set."""
+        scope, tip = self.scope, self.step.tip
+        is_draft = tip in scope.drafts
+        period = PERIOD - _DRAFT_MARGIN if is_draft else PERIOD
+        date = scope.now if is_draft else self.store.commit(tip).committer_time
+        is_late = date - self.store.commit(change).committer_time > period
 
-        is_dated_late = exceeds_period(lambda commit: self.store.commit(commit).committer_time)
-        if self.scope.is_accepted and not self._is_skipped():
-            return False  # the times that were recorded then may be lost
+        # The times at which it was accepted may be lost, or be newer than the restored backup.
+        mainline = self.graph.mainline
+        is_restored = scope.restored_tip in mainline and mainline[scope.restored_tip] >= mainline.get(
+            tip, len(mainline)
+        )
+        if not (scope.is_accepted or is_restored):
+            is_late |= scope.first_seen(tip) - scope.first_seen(change) > period
 
-        # A checkout has only dates. And a new installation sees all at once, but must reject what a recovery skips.
-        if is_dated_late and (self.scope.is_offline or self._is_skipped()):
-            return True
-        return exceeds_period(self.scope.first_seen)
-
-    def _is_skipped(self) -> bool:
-        """Return True if a later recovery takes the place of the step."""
-        recoveries = list(get_recoveries(self.store))
-        if not self.scope.is_accepted and self.step.tip in self.graph.mainline:
-            later = list(self.graph.mainline)[self.graph.mainline[self.step.tip] + 1 :]
-            recoveries += filter(None, (read_recovery(self._stored, commit) for commit in later))
-        return any(recovery.base == self.step.first_parent for recovery in recoveries)
+        if is_late and is_draft:
+            raise self._build_refusal(
+                f"{change[:12]} is over 71 hours old, so its revert may arrive after the 72 hours"
+            )
+        if is_late:
+            raise self._build_refusal(f"it comes more than 72 hours after {change[:12]}, which it reverts")
 
     def _require_second_person(self, verified: VerifiedCommit) -> None:
         """Refuse a step that ratifies an emergency, if nobody answers for it but the person who made that."""
@@ -222,8 +225,8 @@ class EmergencyRule:
         old, new = (find_entry(self.store, tree, RATIFICATIONS) for tree in trees)
         if old == new:
             return []
-        commits = (read_ratified_commit(item.path) for item in diff_trees(self.store, *trees) if item.old is None)
-        return [commit for commit in commits if self.graph.mainline.get(commit)]
+        added = (item.path for item in diff_trees(self.store, *trees) if item.old is None or not item.old.is_file)
+        return [commit for commit in map(read_ratified_commit, added) if self.graph.mainline.get(commit)]
 
     def _build_refusal(self, cause: str, *, hint: str = _REVIEW_HINT) -> CommitRefused:
         message = f"this is no emergency revert: {cause}"

@@ -26,7 +26,9 @@ _CONTROLLER_DATA: Final = re.compile(
     rf"""^["']?(?:{"|".join(CONTROLLER_PRODUCTS)})["']?[ \t]*:""".encode(), re.MULTILINE
 )
 _NAMED_FILE: Final = re.compile(rb"""\bfile["']?[ \t]*:[ \t]*["']?(?:\.\.?/)*([^\s"',}]+)""")
-_LOGIN: Final = re.compile(r"/usernames$|/snmp_server/(?:snmp_communities|communities|users)$")
+_LOGIN: Final = re.compile(
+    r"/(?:usernames|api_users|public_keys)$|/snmp_server/(?:snmp_communities|communities|users)$"
+)
 _SECRET: Final = re.compile(
     r"[/_](?:password|secret|key|keystring|encrypted)(?:_string|_type_[67]|_local|_remote)?$"
     r"|authentication_(?:text|hmac_sha_256)$|(?:text|nhrp)_authentication$|/snmp_server/.*/(?:community|user)$"
@@ -86,7 +88,13 @@ def list_settings(config: JsonObject) -> dict[str, JsonValue]:
 
 
 def find_restored_access(old: JsonObject, new: JsonObject) -> str:
-    """Return the place of a login or a secret that a device configuration gains; "" if it gains none."""
+    """Return the place of a login or a secret that a device configuration gains or stops revoking; "" if there is none."""
+    revoked = [
+        get_list(config, "spec", "source", "inline", "snmp_server", "revoked_communities") for config in (old, new)
+    ]
+    if any(item not in revoked[1] for item in revoked[0]):
+        return "snmp_server.revoked_communities"
+
     gained = Counter(_list_access(new)) - Counter(_list_access(old))
     return min((place for place, _ in gained), default="")
 

@@ -25,7 +25,7 @@ class VerificationScope:
         keeps_forge_approvals: only keys have changed since the commits were accepted. A review does not depend on a
             key, so the forge is not asked again for the approval of each pull request.
         judges_removals: removing a Talos patch needs `install`, as it always does in a draft.
-        is_offline: no first-seen time is known, as in a checkout.
+        restored_tip: as in `RangeRequest`.
     """
 
     root: str
@@ -38,7 +38,7 @@ class VerificationScope:
     is_accepted: bool = False
     keeps_forge_approvals: bool = False
     judges_removals: bool = False
-    is_offline: bool = False
+    restored_tip: str = ""
 
     def are_removals_judged(self, tip: str) -> bool:
         """Return True if removing a Talos patch needs `install` in this first-parent commit and in what it merges."""

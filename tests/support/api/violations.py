@@ -255,6 +255,16 @@ def _source_status() -> dict[str, Any]:
             "at": MOMENT,
             "reviewEvidence": [{**evidence, "reviewers": [reviewer], "inspection": inspection}],
             "recoveries": [{**recovery, "person": "network-author", "reason": "Unsigned", "skipped": 1}],
+            "emergencies": [
+                {
+                    **dict.fromkeys(("commit", "revert", "reverts"), COMMIT),
+                    "person": "network-author",
+                    "reason": "the printers are down",
+                    "at": MOMENT,
+                    "passesDeny": True,
+                    "isRatified": True,
+                }
+            ],
         },
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
         "restored": {"backupTime": MOMENT, "tip": COMMIT, "restoreTime": MOMENT},

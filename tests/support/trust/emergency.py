@@ -74,22 +74,22 @@ class Night:
     def repo(self):
         return self.scenario.repo
 
-    def land(self, files, *, author="ann", reviewer="bob", **options) -> str:
+    def land(self, files, *, author="ann", reviewer="bob", date=None, **options) -> str:
         """Merge a reviewed change, and let the manager accept it."""
         self.start_branch()
         self.repo.commit(files, signer=usual_team()[author], **options)
-        merge = self.merge(reviewer)
+        merge = self.merge(reviewer, date=date)
         assert self.verify().verdict == "Accepted"
         return merge
 
     def start_branch(self) -> None:
         self.repo.git("switch", "--quiet", "-C", "work", "main")
 
-    def merge(self, *reviewers: str) -> str:
+    def merge(self, *reviewers: str, **options) -> str:
         """Let the forge merge the branch. Without reviewers, the forge is not asked about it."""
         head = self.repo.head("work")
         self.repo.switch("main")
-        merge = self.repo.merge("work", signer=usual_team()["forge"])
+        merge = self.repo.merge("work", signer=usual_team()["forge"], **options)
         if reviewers:
             self.report(merge, head, *reviewers)
         return merge

@@ -25,7 +25,7 @@ SCHEMAS = {
 FULL = full_objects()
 EXCLUDED = {
     "GitSource": ["tag"],
-    "Proposal": ["revert", "resolve"],
+    "Proposal": ["revert", "resolve", "ratify"],
     "Sync": ["digest", "plugin", "digest"],
     "TalosCluster": ["helm"],
     "TalosOperation": ["machineConfig", "kubernetes"],

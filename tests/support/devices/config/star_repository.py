@@ -20,6 +20,7 @@ class StarRepository:
         self.store = store
         self.campus = build_star()
         self._consents = {}
+        self.settings = {}
         self.head = ""
         self.commit()
         self.statuses = dict.fromkeys(self.campus.configurations, SwitchStatus(self.head))
@@ -30,7 +31,7 @@ class StarRepository:
         tree = repository.TreeBuilder()
         self.versions = []
         for name, data in self.campus.configurations.items():
-            config = build_config(data, name=name, device=name, driftPolicy="revert")
+            config = build_config(data, name=name, device=name, driftPolicy="revert", **self.settings)
             config["metadata"]["annotations"] = {ANNOTATION_ALLOW_OUTAGE: self._consents.get(name, "")}
             blob = repository.create_blob(yaml.safe_dump(config).encode())
             tree.insert(f"{name}.yaml", blob, pygit2.GIT_FILEMODE_BLOB)

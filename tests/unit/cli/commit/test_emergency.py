@@ -43,7 +43,7 @@ def checkout(night, capsys, monkeypatch):
     made.edit(GROUP, "name: users", "name: broken")
     made.resolve("--drift-policy", "revert")
     made.edit("site/sw1.yaml", "  annotations:\n", f"  annotations:\n    {ANNOTATION_ALLOW_OUTAGE}: sw1:vlan-10\n")
-    night.repo.git("revert", "-m", "1", "--no-commit", night.land({"README.md": "new"}))
+    night.repo.git("revert", "-m", "1", "--no-commit", night.land({"README.md": "new"}, date=SystemClock().wall()))
     see_change(night, monkeypatch, hours_ago=1)
     return made
 

@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.outages import guard
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.windows import judge_windows
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.trust.emergency.declaration import Emergency
+from gitops_ctl.trust.emergency.declaration import PERIOD, Emergency
 from tests.support.devices.config.configs import a_config
 from tests.support.devices.config.fleet import Fleet, a_plan, key
 from tests.support.devices.config.staged_fleet import StagedFleet
@@ -109,6 +109,23 @@ async def test_it_carries_no_commit_past_its_window(night):
     waiting = f"{SWITCH}: vlan 77"
     night.change(waiting)
     night.revert(campus=good.edit(waiting))
+    assert (await night.plan(BY_DAY)).reason == "WindowClosed"
+
+
+@pytest.mark.parametrize("waiting", [{}, {"removals": ["/vlan/vlans/77"]}])
+async def test_it_carries_no_waiting_removal_to_a_switch_that_never_got_the_change(night, waiting):
+    night.settings = waiting
+    night.change("")
+    night.change(NTP)
+    night.revert()
+    assert ((await night.complete()).declarations[key(SWITCH)].emergency is None) == bool(waiting)
+
+
+async def test_the_exemptions_end_after_72_hours(night):
+    night.change(NTP, hours_ago=1)
+    night.revert()
+    night.fleet.now = NOW + PERIOD + timedelta(seconds=1)
+    assert not (await night.complete()).unstaged_commits
     assert (await night.plan(BY_DAY)).reason == "WindowClosed"
 
 

@@ -1,5 +1,7 @@
 """The GitSource records an emergency, tells everyone, and warns until its pull request is merged."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from gitops_ctl.api.gitops.kinds import GitSource
@@ -8,20 +10,22 @@ from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, summarize
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.git.forge.proposal_request import has_change
+from gitops_ctl.git.source.emergencies import update_emergencies
 from gitops_ctl.git.source.job import SourceDescription
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.jobs.notices import Topic
 from gitops_ctl.jobs.repository import summarize_object
 from gitops_ctl.kube.resources import GIT_SOURCE, PROPOSAL
 from gitops_ctl.notify.options import Endpoint
-from gitops_ctl.trust.emergency.declaration import get_ratification_path
+from gitops_ctl.trust.emergency.declaration import Emergency, get_ratification_path
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.peer_crds import install
 from tests.support.clocks import ShiftedClock
-from tests.support.trust.emergency import CONFIG, MESSAGE, build_files, build_policy
-from tests.support.trust.scenario import POLICY_PATH, usual_team
+from tests.support.trust.emergency import CONFIG, MESSAGE, Night, build_files, build_policy
+from tests.support.trust.scenario import NOW, POLICY_PATH, usual_team
 from tests.support.waiting import until
 from tests.unit.git.source.test_controller import Lab
 
@@ -78,6 +82,38 @@ async def test_an_emergency_is_announced_and_proposed_until_a_second_person_rati
         return not has_change(await lab.client.get(path))
 
     await until(is_withdrawn, what="the proposal is withdrawn")
+
+    async def is_proposed():
+        return not await is_withdrawn()
+
+    lab.repo.commit({}, delete=[get_ratification_path(revert)], signer=lab.team["bob"])
+    assert EMERGENCY_UNRATIFIED in await lab.look()
+    await until(is_proposed, what="it is proposed again")
+
+
+@pytest.mark.parametrize(
+    ("suffix", "accepted", "is_announced", "is_ratified"),
+    [
+        pytest.param("", "tip", True, True, id="accepted"),
+        pytest.param("/x", "tip", True, False, id="a directory"),
+        pytest.param("", "pending", False, True, id="catching up"),
+        pytest.param("", "pending", True, False, id="not verified yet"),
+        pytest.param("", "rejected", False, False, id="rejected"),
+    ],
+)
+def test_what_counts_as_a_ratification(tmp_path, suffix, accepted, is_announced, is_ratified):
+    repo = Night.begin(tmp_path).repo
+    revert = repo.head("main")
+    tip = repo.commit({get_ratification_path(revert) + suffix: "seen\n"})
+    found = (Emergency(revert, revert, revert, "eve", "down", NOW),)
+    request = SimpleNamespace(tip=tip, emergencies=found if is_announced else ())
+    verdict = SimpleNamespace(
+        accepted=tip if accepted == "tip" else revert,
+        pending=accepted == "pending",
+        emergencies=() if is_announced else found,
+    )
+    with ObjectStore.open(repo.git_dir) as store:
+        assert [item.is_ratified for item in update_emergencies(store, request, verdict)] == [is_ratified]
 
 
 def test_an_endpoint_gets_an_emergency_whichever_topics_it_lists():

@@ -1,7 +1,7 @@
 """One person may revert a change without a review, and each test of a limit tries to pass it."""
 
 import re
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -98,6 +98,27 @@ def test_a_late_revert_is_rejected_whatever_its_date(night):
     assert get_outcome(night) == (REFUSED, 0)
 
 
+@pytest.mark.parametrize("is_reviewed", [False, pytest.param(True, marks=pytest.mark.ci)])
+def test_the_dates_count_too_so_a_new_installation_agrees_with_a_checkout(night, is_reviewed):
+    change = night.land(BAD)
+    if is_reviewed:
+        night.start_branch()
+    late = night.repo.git("show", "--no-patch", "--format=%cI", change)
+    date = datetime.fromisoformat(late) + PERIOD + timedelta(seconds=1)
+    night.revert(change, date=date)
+    if is_reviewed:
+        night.merge("bob", date=date)
+    assert get_outcome(night) == ("Accepted" if is_reviewed else REFUSED, 0)
+
+
+def test_a_revert_after_the_backup_stays_accepted_when_that_is_restored(night):
+    change = night.land(BAD)
+    revert = night.revert(change)
+    night.wait(days=4)
+    assert night.verify(restored_tip=change).verdict == REFUSED
+    assert night.verify(restored_tip=revert).accepted == revert
+
+
 def test_an_approval_lands_what_is_no_emergency(night):
     change = night.land(BAD)
     night.wait(hours=80)
@@ -124,7 +145,6 @@ def test_a_late_revert_can_be_recovered_and_stays_rejected_for_a_new_installatio
     night.wait(days=5)
     late = night.revert(change, date=night.scenario.now)
     assert get_outcome(night) == (REFUSED, 0)
-    assert night.verify(first_seen=FirstSeen()).verdict == REFUSED  # a checkout goes by the dates
 
     message = f"Recover\n\n{format_trailer(base=change, parent=late)}"
     recovery = night.repo.commit(BAD, signer=team["eve"], message=message)
@@ -234,6 +254,7 @@ def test_other_files_of_the_change_stay_but_its_templates_go_back(tmp_path, path
     "removed",
     [
         pytest.param({"inline": USER}, id="login"),
+        pytest.param({"inline": {"system": {"ssh": {"public_keys": [{"username": "former"}]}}}}, id="SSH key"),
         pytest.param({"inline": {"vtp": {"password": "plain"}}}, id="plain secret"),
         pytest.param({"secretRefs": [SECRET]}, id="secret", marks=pytest.mark.ci),
         pytest.param({"cli": [{"name": "a", "content": "reload"}]}, id="CLI block"),
@@ -242,6 +263,11 @@ def test_other_files_of_the_change_stay_but_its_templates_go_back(tmp_path, path
 def test_it_restores_no_login_secret_or_cli_block(tmp_path, removed):
     night = Night.begin(tmp_path, files=build_files(10, 10, **removed))
     night.revert(night.land(GOOD))
+    assert get_outcome(night) == (REFUSED, 0)
+
+
+def test_it_does_not_bring_back_a_revoked_community(night):
+    night.revert(night.land(build_files(10, 10, inline={"snmp_server": {"revoked_communities": [{"name": "public"}]}})))
     assert get_outcome(night) == (REFUSED, 0)
 
 

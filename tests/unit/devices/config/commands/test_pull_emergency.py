@@ -1,6 +1,7 @@
 """The check of an emergency revert passes without an approval, unless something would keep it from a switch."""
 
 import json
+from datetime import timedelta
 
 import pytest
 
@@ -29,7 +30,8 @@ def campus(tmp_path):
     made = Campus(tmp_path / "usual")
     scenario = TrustScenario.begin(tmp_path / "repo", build_policy(), files=GOOD)
     made.bench = CheckHarness(tmp_path, usual_team(), scenario, scenario.root.commit)
-    commits = (made.bench.accept(BAD), scenario.root.commit)
+    made.bench.base = scenario.repo.commit(BAD, signer=usual_team()["ann"], date=NOW)
+    commits = (made.bench.base, scenario.root.commit)
     history = [{"at": to_rfc3339(NOW), "generation": 1, "commit": commit, "result": "Applied"} for commit in commits]
     made.configs[0]["spec"] = a_config("a", port="uplink")["spec"]
     made.configs[0]["status"] = {
@@ -41,11 +43,13 @@ def campus(tmp_path):
     return made
 
 
-async def check(campus, files=GOOD, *, signer="eve"):
+async def check(campus, files=GOOD, *, signer="eve", now=NOW):
     repo = campus.bench.scenario.repo
     repo.branch("undo", at=campus.bench.base)
     head = repo.commit(files, signer=usual_team()[signer], message=MESSAGE)
-    report = keep_offered_methods(await LiveStateChecker(campus, campus).check(campus.bench.order(head)), ["merge"])
+    report = keep_offered_methods(
+        await LiveStateChecker(campus, campus).check(campus.bench.order(head, now=now)), ["merge"]
+    )
     codes = [(item.severity, item.code.split()[0]) for item in report.findings]
     return build_check_status(report)[0], codes
 
@@ -71,6 +75,11 @@ async def test_it_fails_if_a_hold_would_remain(campus, hold):
         campus.bench.accept(as_files(a_config("a", port="uplink", vlan="waiting")))
         files = as_files(a_config("a", vlan="waiting"))
     assert await check(campus, files) == ("failure", [("error", ErrorCode.EMERGENCY_REFUSED.label)])
+
+
+async def test_it_does_not_pass_a_revert_that_may_arrive_late(campus):
+    state, codes = await check(campus, now=NOW + timedelta(hours=71, minutes=59))
+    assert (state, codes) == ("pending", [("warning", ErrorCode.EMERGENCY_REFUSED.label)])
 
 
 @pytest.mark.ci
