@@ -82,7 +82,9 @@ def read_approvals(
             branches = find_branches(checkout, sources)
             source = next((item for item in sources if get_followed_branch(item) in ("", branches.main)), EMPTY)
             _read_commits(result, changes, whole, _open_reader(branches, source))
-            if result.list_unknown() and branches.remote:
+            # Only the note has the pull request of an emergency.
+            lacks_note = any(item.emergency and not item.pull_request for item in result.by_commit.values())
+            if (result.list_unknown() or lacks_note) and branches.remote:
                 _fetch_branch_and_notes(branches)
                 _read_commits(result, changes, whole, _open_reader(branches, source))
     except GitopsError as error:

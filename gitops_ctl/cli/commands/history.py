@@ -294,6 +294,8 @@ def _format_rows(
     devices = format_list(sort_names({item.device.name for item in group}), limit=3)
     yield to_rfc3339(entry.at), devices, entry.id[:12] if len(group) == 1 else "", *people, what
 
+    if origin.trigger == "Change" and (reason := approvals.get(origin.commit).emergency):
+        yield "", "", "", "", "", "", f"  emergency: {clean_text(reason)}"
     for commit in approvals.carried.get(change, ()):
         yield "", "", "", *_format_people(approvals.get(commit)), f"  with {_format_commit(commit, subjects)}"
 

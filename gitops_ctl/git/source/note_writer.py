@@ -6,7 +6,7 @@ records are missing. So a note never reaches a clone that is verified.
 
 import asyncio
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
@@ -18,7 +18,7 @@ from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import pluralize
-from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.commit_builder import GitIdentity, PayloadSigner, commit_files
@@ -26,10 +26,11 @@ from gitops_ctl.core.repository.remote.fetch import NOTES_REF, FetchRequest
 from gitops_ctl.core.repository.remote.push import PushRequest
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.source.clones import get_ref
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
-from gitops_ctl.git.source.model import GitSourceReason
+from gitops_ctl.git.source.model import Acceptance, GitSourceReason
 from gitops_ctl.git.source.note_format import MAX_NOTE_BYTES, list_records, read_note, sign_record
 from gitops_ctl.git.source.status import format_error
 from gitops_ctl.trust.signatures.signing import load_signer
@@ -65,12 +66,18 @@ class NoteWriter:
         self._queued: dict[NamespacedName, tuple[JsonObject, GitSource, NotesState]] = {}
         self._has_work = asyncio.Event()
 
-    def request(self, obj: JsonObject, source: GitSource, state: NotesState, reviews: Sequence[JsonObject]) -> None:
-        """Queue a push if the stored `reviews` or the spec have changed, or if a retry is due. Each poll calls this."""
+    def request(self, obj: JsonObject, source: GitSource, state: NotesState, accepted: Acceptance) -> None:
+        """Queue a push if the stored merges or the spec have changed, or if a retry is due. Each poll calls this."""
         if source.spec.proposer is None or source.spec.suspend:
             return
 
-        entries = {get_str(entry, "merge"): entry for entry in reviews}
+        entries: dict[str, JsonObject] = {
+            # The forge is not asked about an emergency before it is accepted, so its pull request is read later.
+            item.commit: {"merge": item.commit, "head": item.revert, "inspection": {"authors": [item.person]}}
+            for item in accepted.emergencies
+            if item.commit != item.revert
+        }
+        entries |= {get_str(entry, "merge"): entry for entry in accepted.reviews}
         seen = (source.metadata.generation, frozenset(entries))
         if seen != state.seen:
             state.seen = seen
@@ -122,16 +129,35 @@ class NoteWriter:
             url = parse_url(source.spec.url, allow_file=self._allow_file)
             remote = await add_remote_settings(deps, source, FetchRequest(url, Path(directory), get_ref(source)))
             base = await self._fetch_notes(remote)
-            commit, files = await asyncio.to_thread(
-                _commit_records, remote.repository, base, entries, author=author, signer=signer, at=deps.clock.wall()
-            )
-            if not files:
+            notes = await asyncio.to_thread(_read_unrecorded, remote.repository, base, entries, signer=signer)
+
+            changes = {}
+            for merge, (path, text) in notes.items():
+                if entry := await self._add_pull_request(source, entries[merge]):
+                    # The other text may be the record of an earlier key, so it stays if there is room.
+                    changes[path] = (sign_record(entry, signer) + text)[:MAX_NOTE_BYTES]
+            if not changes:
                 return
 
+            now = deps.clock.wall()
+            commit = await asyncio.to_thread(
+                _commit_notes, remote.repository, base, changes, author=author, signer=signer, at=now
+            )
             login = await credentials.read_push_credentials(deps.client, source=source, apps=deps.apps)
             deps.require_leader()
             remote = replace(remote, credentials=login)
-            await deps.git.push(PushRequest(remote, f"{commit}:{NOTES_REF.full}", base, base, files))
+            await deps.git.push(PushRequest(remote, f"{commit}:{NOTES_REF.full}", base, base, tuple(changes)))
+
+    async def _add_pull_request(self, source: GitSource, entry: JsonObject) -> JsonObject | None:
+        """Return an entry with the number of its pull request; None if the forge has none for that merge."""
+        if "number" in entry:
+            return entry
+        try:
+            reading = await self._deps.reviews(source)(get_str(entry, "merge"))
+        except NotFound, BlockedError:  # that would not end, and must not keep the other notes back
+            return None
+        found = {"forge": reading.forge, "number": reading.evidence.number, "readAt": to_rfc3339(reading.read_at)}
+        return {**entry, **found, "reviewers": []}
 
     async def _fetch_notes(self, remote: FetchRequest) -> str | None:
         """Fetch the newest commit of the notes, and return it; None if the server has no notes."""
@@ -143,29 +169,30 @@ class NoteWriter:
         return None
 
 
-def _commit_records(
+def _read_unrecorded(
+    repository: Path, base: str | None, merges: Iterable[str], *, signer: PayloadSigner
+) -> dict[str, tuple[str, bytes]]:
+    """Return the path and the text of the note of each merge that has no record by `signer`."""
+    notes = {}
+    with ObjectStore.open(repository) as store:
+        tree = store.links(base).tree if base else EMPTY_TREE
+        for merge in merges:
+            path, text = read_note(store, tree, merge)
+            own = (item for item in list_records(text) if signer.has_signed(item.payload, item.signature))
+            if not any(record.parse(merge=merge) for record in own):
+                notes[merge] = (path, text)
+    return notes
+
+
+def _commit_notes(
     repository: Path,
     base: str | None,
-    entries: Mapping[str, JsonObject],
+    changes: Mapping[str, bytes],
     *,
     author: GitIdentity,
     signer: PayloadSigner,
     at: datetime,
-) -> tuple[str, tuple[str, ...]]:
-    """Commit a record for each merge that has none by `signer`. Return the commit and its files, which may be none."""
+) -> str:
+    message = f"Record the approvals of {pluralize(len(changes), 'merge')}\n"
     with ObjectStore.open(repository) as store:
-        tree = store.links(base).tree if base else EMPTY_TREE
-        changes = {}
-        for merge, entry in entries.items():
-            path, note = read_note(store, tree, merge)
-            own = (item for item in list_records(note) if signer.has_signed(item.payload, item.signature))
-            if any(record.parse(merge=merge) for record in own):
-                continue
-            # The other text may be the record of an earlier key, so it stays if there is room.
-            changes[path] = (sign_record(entry, signer) + note)[:MAX_NOTE_BYTES]
-
-        if not changes:
-            return "", ()
-        message = f"Record the approvals of {pluralize(len(changes), 'merge')}\n"
-        commit = commit_files(store, base=base, changes=changes, message=message, author=author, at=at, signer=signer)
-        return commit, tuple(changes)
+        return commit_files(store, base=base, changes=changes, message=message, author=author, at=at, signer=signer)

@@ -269,7 +269,7 @@ class GitSourceReconciler:
             withdrawn = state.withdrawn_ratifications
             await propose_ratifications(self._deps.client, source, accepted.emergencies, withdrawn=withdrawn)
         if result.snapshot.accepted is not None and result.snapshot.effects_allowed:
-            self.notes.request(context.obj, source, state.notes, result.snapshot.accepted.reviews)
+            self.notes.request(context.obj, source, state.notes, result.snapshot.accepted)
 
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s

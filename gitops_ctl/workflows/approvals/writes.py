@@ -3,12 +3,12 @@
 Names come from signatures and from the controller's records, never from a commit's author line or message.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.git_source import GitSource, ReviewEvidence
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.errors import GitopsError
@@ -17,7 +17,8 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.trust.chain import build_verifier
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.trust.policy.keys import OwnerKind
+from gitops_ctl.trust.emergency.declaration import Emergency, find_declared_emergency
+from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind
 from gitops_ctl.trust.recovery.history import follow_recoveries
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.workflows.approvals.notes import NoteReader
@@ -31,18 +32,24 @@ class CommitApproval:
         merge: the commit that brought it to the followed branch, which may be itself.
         approvers: None if they are unknown, which is not the same as none.
         pull_request: its number, or 0.
+        emergency: the reason, if one person reverted a change alone.
     """
 
     merge: str = ""
     authors: tuple[str, ...] = ()
     approvers: tuple[str, ...] | None = None
     pull_request: int = 0
+    emergency: str = ""
 
     def describe_approvers(self) -> str:
+        if self.emergency:
+            return "nobody (emergency)"
         return "unknown" if self.approvers is None else ", ".join(self.approvers)
 
     def describe(self) -> str:
         """Return a phrase such as `pull request 7 by alice, approved by bob`; empty if there was no approval."""
+        if self.emergency:
+            return f"an emergency, without an approval: {self.emergency}"
         if self.approvers is None:
             return "approvers unknown"
         if not self.approvers:
@@ -56,6 +63,7 @@ class CommitApproval:
             "authors": list(self.authors),
             "approvers": None if self.approvers is None else list(self.approvers),
             "pullRequest": self.pull_request or None,
+            "emergency": self.emergency or None,
         }
 
 
@@ -123,22 +131,45 @@ class ApprovalReader:
         requires_review = verifier.policies.get(step.first_parent).requires_review
         written = [commit for commit in (*step.merged, step.tip) if len(self._store.links(commit).parents) == 1]
         owners = [verifier.get_principal(commit, step=step).owner for commit in written]
-        authors = {owner.name for owner in owners if owner.kind is not OwnerKind.FORGE}
+        merger = verifier.get_principal(step.tip, step=step).owner
+        record = self._stored.get(step.tip) or self._notes.find_record(step.tip)
+        authors = _list_authors(owners, record)
+        number = record.number if record else 0
+
+        if not (record and record.reviewers) and (reason := self._find_emergency(step, has_record=record is not None)):
+            return CommitApproval(step.tip, authors, (), number, reason)
+
         # The commits of a proposer or a forge count only if somebody approves them.
         needs_approval = requires_review or any(owner.kind is not OwnerKind.PERSON for owner in owners)
-
-        merger = verifier.get_principal(step.tip, step=step).owner
         if merger.kind is not OwnerKind.FORGE:
             is_approved = needs_approval and step.merged and merger.name not in authors
-            return CommitApproval(step.tip, tuple(sorted(authors)), (merger.name,) if is_approved else ())
-
-        record = self._stored.get(step.tip) or self._notes.find_record(step.tip)
+            return CommitApproval(step.tip, authors, (merger.name,) if is_approved else ())
         if record is None:
-            return CommitApproval(step.tip, tuple(sorted(authors)), None if needs_approval else ())
+            return CommitApproval(step.tip, authors, None if needs_approval else ())
 
-        if record.inspection is not None:
-            authors.update(record.inspection.authors)
-            authors = authors or {record.inspection.opened_by}  # a bot, which is no person of the policy
-        approvers = dict.fromkeys(reviewer.person for reviewer in record.reviewers)
-        counted = tuple(name for name in approvers if not (requires_review and name in authors))
-        return CommitApproval(step.tip, tuple(sorted(authors)), counted, record.number)
+        # An author's review counts only with review off, where nothing else may have let the merge in.
+        reviewers = tuple(dict.fromkeys(reviewer.person for reviewer in record.reviewers))
+        others = tuple(name for name in reviewers if name not in authors)
+        return CommitApproval(step.tip, authors, others or reviewers, number)
+
+    def _find_emergency(self, step: MainlineStep, *, has_record: bool) -> str:
+        """Return the reason of an accepted step that has no known reviewer, if it is an emergency; otherwise ""."""
+        declared = find_declared_emergency(self._store, step)
+        if declared is None:
+            return ""
+        # While review is on, nothing else is accepted without a reviewer. The rule would have to go by commit dates.
+        if (has_record or not step.merged) and self._verifier.policies.get(step.first_parent).requires_review:
+            is_by_person = self._verifier.get_principal(declared.commit, step=step).owner.kind is OwnerKind.PERSON
+            return declared.reason if is_by_person else ""
+        return declared.reason if isinstance(self._verifier.build_emergency_rule(step).verdict, Emergency) else ""
+
+
+def _list_authors(signers: Sequence[KeyOwner], record: ReviewEvidence | None) -> tuple[str, ...]:
+    """Return the people who wrote a change, or if there are none, the proposer or the account of a bot."""
+    inspection = record.inspection if record else None
+    people = {owner.name for owner in signers if owner.kind is OwnerKind.PERSON}
+    programs = {owner.name for owner in signers if owner.kind is OwnerKind.PROPOSER}
+    if inspection is not None:
+        people.update(inspection.authors)
+        programs = programs or {inspection.opened_by}
+    return tuple(sorted(filter(None, people or programs)))

@@ -14,6 +14,7 @@ from gitops_ctl.workflows.approvals.writes import CommitApproval
 from tests.support.api.documents import a_source, with_status
 from tests.support.devices.config import history as stored
 from tests.support.git.source.notes import ReviewedRepository
+from tests.support.trust.emergency import Night, build_files
 from tests.support.trust.scenario import config_map, usual_team
 
 pytestmark = pytest.mark.ci
@@ -116,6 +117,21 @@ def test_a_signed_approval_needs_no_note(project, write, history):
     project.repo.merge("topic", signer=usual_team()["bob"], message=format_approval_message("change", head=head))
     write(1, head)
     assert summarize(history("--since", "2026-01-01", "-o", "json")[0]) == (["ann"], ["bob"], None)
+
+
+@pytest.mark.parametrize("how", ["pushed", "merged", "not on call"])
+def test_an_emergency_is_marked_and_a_reviewed_revert_with_the_trailer_is_not(tmp_path, write, history, how):
+    night = Night.begin(tmp_path / "night")
+    change = night.land(build_files(10, 20))
+    if how != "pushed":
+        night.start_branch()
+    write(1, night.revert(change, signer="ann" if how == "not on call" else "eve"))
+    if how != "pushed":
+        night.merge()
+
+    approval = history("--since", "2026-01-01", "-o", "json", directory=night.repo.path)[0]["approval"]
+    expected = (["ann"], None, None) if how == "not on call" else (["eve"], [], "the printers are down")
+    assert (approval["authors"], approval["approvers"], approval["emergency"]) == expected
 
 
 def test_without_review_the_table_has_no_columns_for_it(tmp_path, write, history):
