@@ -45,6 +45,7 @@ nav:
   - index.md
   - Start:
       - tutorial-site.md
+      - tutorial-team.md
       - tutorial-switches.md
       - tutorial-kubectl.md
       - how-a-change-travels.md

@@ -50,7 +50,10 @@ EXAMPLES: Final[Mapping[str, Mapping[str, str]]] = {
         "history access-1 --on tuesday": "see who approved what ran on it last Tuesday",
     },
     "init": {"init network": "create a repository in the directory network"},
-    "lab site": {"lab site": "start a forge, the controller, simulated switches and a Talos cluster"},
+    "lab site": {
+        "lab site": "start a forge, the controller, simulated switches and a Talos cluster",
+        "lab site --review": "practice review, a pilot stage and an emergency revert",
+    },
     "lab start": {"lab": "start simulated switches only"},
     "lab configure": {"lab configure access-1 'vlan 10' 'name guests'": "rename a VLAN without Git"},
     "lab down": {"lab down access-2": "see what happens when a switch is unreachable"},
@@ -107,6 +110,10 @@ EXAMPLES: Final[Mapping[str, Mapping[str, str]]] = {
         "try backups dist-1 -f change-42.txt": "try the commands in a file on your own backups",
     },
     "ui": {"ui": "print the address of a web view for your browser"},
+    "verify commits": {
+        "verify HEAD": "check each commit since the root against the trust policy",
+        "verify HEAD --accept-notes": "take the controller's word for the reviews at the forge",
+    },
     "up": {
         "up": "start the controller in the background",
         "up --foreground": "run it until Ctrl-C",

@@ -41,7 +41,7 @@ from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.committing import find_local_signer
 from gitops_ctl.trust.policy import editing
 from gitops_ctl.trust.policy.lockout import find_lockout
-from gitops_ctl.trust.policy.model import TrustPolicy
+from gitops_ctl.trust.policy.model import POLICY_KIND, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranches, get_branch
@@ -151,7 +151,7 @@ def on(
     text = editing.set_review(text, is_required=True)
     policy = load_policy(text, path=path)
     if lockout := find_lockout(policy, now=SystemClock().wall()):
-        hint = "add a colleague with their public key: `gitops-ctl review on NAME --key FILE`"
+        hint = _advise_on_lockout(checkout, policy)
         raise Refused(f"nobody could approve a change: {lockout}", code=ErrorCode.USAGE, hint=hint)
     was_on = context.branches.requires_review(path)
     message = f"Let {colleague} review changes" if was_on and colleague else "Turn review on"
@@ -182,6 +182,22 @@ def off(context: _ReviewContext, *, yes: bool) -> None:
     """Propose to turn review off. Like any change, that needs an approval."""
     text = editing.set_review(editing.read_working_policy(context.checkout, context.policy_path), is_required=False)
     _commit_policy(context, text, message="Turn review off", yes=yes)
+
+
+def _advise_on_lockout(checkout: Checkout, policy: TrustPolicy) -> str:
+    """Return how to get a second approver. A colleague gets the user's roles, which helps only if those are enough."""
+    trust = policy.find_rule(path=policy.path, verb="trust", kind=POLICY_KIND)
+    signer = find_local_signer(checkout, policy)
+    merge = policy.find_merge_rule()
+    if trust is None or merge is None or merge.threshold > 1:
+        return f"{policy.path} needs a rule for the verb trust, and one that lets one person of its roles merge"
+
+    admins = sorted(name for name in policy.people if policy.has_role(name, trust.roles))
+    if signer is not None and signer.key.owner.name not in admins:
+        return f"you may not change the trust policy: ask {' or '.join(admins)} to turn review on"
+    if admins and not any(policy.has_role(name, merge.roles) for name in admins):
+        return f"let an admin merge, with `gitops-ctl trust add-person {admins[0]} --role {merge.roles[0]}`, and run this again"
+    return "add a colleague with their public key: `gitops-ctl review on NAME --key FILE`"
 
 
 def _add_colleague(context: _ReviewContext, text: bytes, name: str, keys: Sequence[str]) -> bytes:

@@ -16,8 +16,11 @@ from gitops_ctl.lab.site.state import ReadySite, SiteDirectory
 
 @click.command()
 @click.option("--queues", is_flag=True, help="Add GPU Nodes with Kueue and Node Feature Discovery, which are compiled.")
+@click.option(
+    "--review", is_flag=True, help="Start with review, a protected branch, a pilot stage and a person on call."
+)
 @output_option
-def site(queues: bool, output: OutputFormat) -> None:
+def site(queues: bool, review: bool, output: OutputFormat) -> None:
     """Start a whole site to practice on with Git, a forge and kubectl, or show the one that runs.
 
     It has a Gitea with two people, the controller, three switches with images, a Talos cluster, and a stand-in for Flux
@@ -26,7 +29,14 @@ def site(queues: bool, output: OutputFormat) -> None:
     directory = SiteDirectory()
     with open_progress(sys.stderr) as progress:
         ready = run_async(
-            ensure_site(directory, has_queues=queues, progress=progress, note=_write_note, clock=SystemClock())
+            ensure_site(
+                directory,
+                has_queues=queues,
+                has_review=review,
+                progress=progress,
+                note=_write_note,
+                clock=SystemClock(),
+            )
         )
     _report(directory, ready, output)
 
@@ -44,6 +54,7 @@ def _report(directory: SiteDirectory, ready: ReadySite, output: OutputFormat) ->
         "kubeconfig": str(directory.kubeconfig),
         "kubectl": str(directory.kubectl),
         "queues": ready.has_queues,
+        "review": ready.has_review,
     }
     if not output.is_table:
         write_result(CommandResult("Lab", data, Table((), ()), (directory.kind,)), form=output)
@@ -56,7 +67,7 @@ def _report(directory: SiteDirectory, ready: ReadySite, output: OutputFormat) ->
         f"  its CA:    {forge.ca_file}",
         f"kubeconfig:  {directory.kubeconfig}",
         "",
-        "next, with the tutorial docs/tutorial-site.md:",
+        f"next, with the tutorial docs/tutorial-{'team' if ready.has_review else 'site'}.md:",
         f"  cd {shlex.quote(str(directory.checkout))}",
         f"  export KUBECONFIG={shlex.quote(str(directory.kubeconfig))}",
         f'  export PATH={shlex.quote(str(directory.kubectl.parent))}:"$PATH"',

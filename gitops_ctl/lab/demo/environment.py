@@ -75,6 +75,7 @@ class DemoEnvironment:
         forge: bool = False,
         devices: str = "",
         controllers: str = "",
+        history: str = "",
         image_source_ca: str = "",
     ) -> DemoCluster:
         """Start a Kubernetes control plane in the subdirectory `name`, which runs until the demo ends.
@@ -93,6 +94,7 @@ class DemoEnvironment:
             forge=forge,
             devices=devices,
             controllers=controllers,
+            history=history,
             image_source_ca=image_source_ca,
             image_source_allow=("127.0.0.0/8",) if image_source_ca else (),
             owner=os.getpid(),

@@ -38,6 +38,7 @@ class Team:
         interval: polling interval of the GitSource.
         further_members: by role, the people who get it in addition to those of the example's trust policy.
         allows_web_edits: the trust policy gets `merges.allowForgeCommits`.
+        policy_edits: texts of the example's trust policy, each with its replacement.
     """
 
     namespace: str
@@ -48,6 +49,7 @@ class Team:
     interval: str = "5s"
     further_members: Mapping[str, Sequence[str]] = field(default_factory=dict)
     allows_web_edits: bool = False
+    policy_edits: Mapping[str, str] = field(default_factory=dict)
 
 
 def build_apply_rule(group: str, *plurals: str, also: Sequence[str] = (), names: Sequence[str] = ()) -> JsonObject:
@@ -173,6 +175,8 @@ def _render_policy(git: DemoCheckout, team: Team, *, proposer_key: str, forge_ke
         text = text.replace(
             "\nmerges:\n", "\nmerges:\n  allowForgeCommits: true  # an edit in the forge's web editor\n"
         )
+    for old, new in team.policy_edits.items():
+        text = text.replace(old, new)
     for role, newcomers in team.further_members.items():
         text = text.replace(f"\n  {role}: [", f"\n  {role}: [{', '.join(newcomers)}, ")
     return text

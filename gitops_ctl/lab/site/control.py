@@ -29,12 +29,18 @@ _POLL_S: Final = 0.1
 
 
 async def ensure_site(
-    site: SiteDirectory, *, has_queues: bool, progress: ProgressDisplay, note: Callable[[str], None], clock: Clock
+    site: SiteDirectory,
+    *,
+    has_queues: bool,
+    has_review: bool,
+    progress: ProgressDisplay,
+    note: Callable[[str], None],
+    clock: Clock,
 ) -> ReadySite:
     """Return the running site, or else start a new one. The checkout of one that has ended is kept.
 
     Raises:
-        BlockedError: LOCAL_BUSY, another command is starting it, or it runs without the queues.
+        BlockedError: LOCAL_BUSY, another command is starting it, or it runs without the queues or the review.
         GitopsError: a program is missing, or a part failed to start. Nothing is left running.
     """
     site.path.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -44,9 +50,10 @@ async def ensure_site(
             raise BlockedError("another command is starting the site", code=ErrorCode.LOCAL_BUSY, hint=hint)
 
         if site.is_running() and (ready := site.read_ready()):
-            if has_queues and not ready.has_queues:
+            if (has_queues and not ready.has_queues) or (has_review and not ready.has_review):
+                option = "--queues" if has_queues and not ready.has_queues else "--review"
                 hint = "run `gitops-ctl lab stop site` first; the new site starts from the example again"
-                raise BlockedError("the site is running without --queues", code=ErrorCode.LOCAL_BUSY, hint=hint)
+                raise BlockedError(f"the site is running without {option}", code=ErrorCode.LOCAL_BUSY, hint=hint)
             note("the site is running already")
             return ready
 
@@ -55,7 +62,7 @@ async def ensure_site(
         if kept := _clear_directory(site):
             note(f"the last site has ended; its checkout is now {kept}")
         progress.update("starting the site, which takes a minute or two")
-        return await _start(site, has_queues=has_queues, clock=clock)
+        return await _start(site, has_queues=has_queues, has_review=has_review, clock=clock)
 
 
 def _clear_directory(site: SiteDirectory) -> Path | None:
@@ -83,8 +90,9 @@ async def _fetch_programs(site: SiteDirectory, *, has_queues: bool, progress: Pr
         await find_kueue(progress=progress)
 
 
-async def _start(site: SiteDirectory, *, has_queues: bool, clock: Clock) -> ReadySite:
-    pid = spawn_detached("gitops_ctl.lab.site.server", "queues" if has_queues else "plain", log=site.site_log)
+async def _start(site: SiteDirectory, *, has_queues: bool, has_review: bool, clock: Clock) -> ReadySite:
+    parts = ("queues" if has_queues else "plain", "review" if has_review else "direct")
+    pid = spawn_detached("gitops_ctl.lab.site.server", ",".join(parts), log=site.site_log)
     try:
         while is_running(pid):
             if ready := site.read_ready():

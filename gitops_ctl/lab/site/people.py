@@ -66,6 +66,7 @@ def configure_checkout(git: DemoCheckout, site: SiteDirectory, forge: SiteForge)
         "log.showSignature": "false",
         "pull.rebase": "true",
         "gitops-ctl.kubeconfig": str(site.kubeconfig),
+        "gitops-ctl.history": str(site.system.get_history_path(DEVICE_NAMESPACE)),
         # The variable GIT_SSL_CAINFO overrides any CA of a repository. So the forge's key is checked instead.
         f"http.{forge.url}.git.pinnedPubkey": _compute_pin(Path(forge.ca_file).with_name("gitea.crt")),
         f"http.{forge.url}.git.sslVerify": "false",

@@ -6,6 +6,7 @@ from typing import Final
 
 from gitops_ctl.api.names import CONFIG_GROUP, GROUP
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.access.lab_clients import LAB_USERNAME
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.demo.cni import repository as cni
@@ -29,10 +30,20 @@ RELEASES: Final = (rollout.FIRST, rollout.Release("17.18.02", "0.4112.1766116039
 
 _CAMPUS: Final = "clusters/campus"
 _ZONES: Final = "abc"
-_SYNC_FILE: Final = "clusters/sync.yaml"
+SYNC_FILE: Final = "clusters/sync.yaml"
 _PROFILE: Final = Profile("17.18", "C9000")
-_ROLES: Final = {"network": (APPROVER,), "platform": (NETWORK, APPROVER), "approver": (NETWORK,)}
-"""Each of the two people may make any change, and approve that of the other. Neither may change the trust policy."""
+_ROLES: Final = {
+    "network": (APPROVER,),
+    "platform": (NETWORK, APPROVER),
+    "approver": (NETWORK,),
+    "policy-admin": (NETWORK, APPROVER),
+}
+"""Each of the two people may make any change, also of the trust policy, and approve that of the other."""
+_POLICY_EDITS: Final = {
+    "takes two admins: one signs a Consent first, and the other commits the change": "takes one admin",
+    "roles: [policy-admin], threshold: 2}": "roles: [policy-admin]}",
+}
+"""As in a repository that `onboard` has made, one admin can turn review on."""
 
 
 def build_team(*, has_queues: bool) -> Team:
@@ -46,7 +57,7 @@ def build_team(*, has_queues: bool) -> Team:
         for namespace, granted in topology.TEAM.rbac_rules.items():
             rules[namespace] += granted
 
-    (sync,) = load_example_documents(_SYNC_FILE)
+    (sync,) = load_example_documents(SYNC_FILE)
     return Team(
         DEVICE_NAMESPACE,
         get_str(sync, "metadata", "name"),
@@ -54,6 +65,7 @@ def build_team(*, has_queues: bool) -> Team:
         rbac_rules=rules,
         watch_rules=topology.TEAM.watch_rules if has_queues else (),
         further_members=_ROLES,
+        policy_edits=_POLICY_EDITS,
         allows_web_edits=True,
     )
 
@@ -76,7 +88,7 @@ def build_switches() -> tuple[LabSwitch, ...]:
 
 def write_site(repository: DemoRepository, machines: Mapping[str, str], *, has_queues: bool) -> None:
     """Write the site's files into the checkout. `machines` has the address of each simulated Talos machine."""
-    for file in ("README.md", _SYNC_FILE):
+    for file in ("README.md", SYNC_FILE):
         repository.write(file, read_example(file))
 
     repository.copy("network", f"{_CAMPUS}/policy", f"{_CAMPUS}/configs")
@@ -84,7 +96,9 @@ def write_site(repository: DemoRepository, machines: Mapping[str, str], *, has_q
         first = read_example(_get_inventory_file(zone)).partition("---\n")[0]
         # The file's comment tells of the other switches, and these simulators have no gNOI.
         lines = [line for line in first.splitlines(keepends=True) if not line.lstrip().startswith(("#", "gnoi:"))]
-        repository.write(_get_inventory_file(zone), "".join(lines))
+        # The history would take a write under another name than the worker's for a change by hand.
+        text = "".join(lines).replace("username: gitops-ctl", f"username: {LAB_USERNAME}")
+        repository.write(_get_inventory_file(zone), text)
     for switch in build_switches():
         repository.replace(_get_config_file(switch.name), {"driftPolicy: report": "driftPolicy: revert"})
 

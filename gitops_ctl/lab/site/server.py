@@ -1,6 +1,6 @@
 """The background process of the practice site. It starts all parts, and stops them on SIGTERM.
 
-It runs as a module. Its one argument is `queues` or `plain`.
+It runs as a module. Its one argument is `queues` or `plain`, a comma, and `review` or `direct`.
 """
 
 import asyncio
@@ -13,6 +13,7 @@ from contextlib import AsyncExitStack
 from functools import partial
 from pathlib import Path
 
+from gitops_ctl.api.names import HISTORY_LOCAL
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.progress import open_progress
@@ -40,13 +41,14 @@ from gitops_ctl.lab.site.deployer import ValuesDeployer
 from gitops_ctl.lab.site.people import configure_checkout, open_forge, write_kubeconfig
 from gitops_ctl.lab.site.readiness import wait_until_ready
 from gitops_ctl.lab.site.repository import RELEASES, build_switches, build_team, write_site
+from gitops_ctl.lab.site.review import protect_branch, write_review
 from gitops_ctl.lab.site.state import SIMULATORS, ReadySite, SiteDirectory
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.state import hold_lock
 from gitops_ctl.server.supervisor import stop_process
 
 
-async def serve(site: SiteDirectory, *, has_queues: bool) -> None:
+async def serve(site: SiteDirectory, *, has_queues: bool, has_review: bool) -> None:
     """Run the site until SIGTERM or SIGINT, then stop all its processes.
 
     Raises:
@@ -56,7 +58,8 @@ async def serve(site: SiteDirectory, *, has_queues: bool) -> None:
     with hold_lock(site.site_lock, busy=BlockedError("the site is already running", code=ErrorCode.LOCAL_BUSY)):
         async with AsyncExitStack() as stack:
             env = DemoEnvironment(site.path, stack, partial(print, flush=True))
-            tasks = (asyncio.create_task(_run(env, site, has_queues=has_queues)), asyncio.create_task(shutdown.wait()))
+            running = _run(env, site, has_queues=has_queues, has_review=has_review)
+            tasks = (asyncio.create_task(running), asyncio.create_task(shutdown.wait()))
             try:
                 done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
                 done.pop().result()
@@ -64,7 +67,7 @@ async def serve(site: SiteDirectory, *, has_queues: bool) -> None:
                 await cancel_tasks(*tasks)
 
 
-async def _run(env: DemoEnvironment, site: SiteDirectory, *, has_queues: bool) -> None:
+async def _run(env: DemoEnvironment, site: SiteDirectory, *, has_queues: bool, has_review: bool) -> None:
     """Start all parts, write the ready file, and deploy Cilium's values until cancelled."""
     (env.home / SIMULATORS).mkdir(mode=0o700, exist_ok=True)
     login = await _start_switches(env, site)
@@ -79,16 +82,20 @@ async def _run(env: DemoEnvironment, site: SiteDirectory, *, has_queues: bool) -
 
     repository = await create_forge_repository(env, cluster, build_team(has_queues=has_queues))
     write_site(repository, machines.addresses, has_queues=has_queues)
+    if has_review:
+        write_review(repository)
     await repository.publish("Describe the site", cluster, author=NETWORK)
     deployer = ValuesDeployer(repository, talos.client, log=env.write_line)
     await deployer.deploy_change()
     await start_worker(env, cluster, talos, talosconfig=machines.talosconfig(), namespace=DEVICE_NAMESPACE)
 
     forge = await open_forge(repository, cluster)
+    if has_review:
+        await protect_branch(repository)
     configure_checkout(repository.git, site, forge)
     await write_kubeconfig(site, cluster, talos)
     await wait_until_ready(cluster.client)
-    site.write_ready(ReadySite(forge, has_queues))
+    site.write_ready(ReadySite(forge, has_queues, has_review))
     await deployer.run()
 
 
@@ -125,6 +132,7 @@ async def _start_controller(env: DemoEnvironment, image_ca: Path, *, has_queues:
         manager=True,
         forge=True,
         devices=DEVICE_NAMESPACE,
+        history=HISTORY_LOCAL,
         image_source_ca=await asyncio.to_thread(image_ca.read_text, encoding="ascii"),
     )
     if has_queues:
@@ -144,7 +152,8 @@ if __name__ == "__main__":
     directory = SiteDirectory()
     os.chdir(directory.path)  # the user's directory may be deleted while the site runs
     os.environ.update(no_proxy="*", NO_PROXY="*")  # the command has made all downloads
+    parts = sys.argv[1].split(",")
     try:
-        run_loop(serve(directory, has_queues=sys.argv[1] == "queues"))
+        run_loop(serve(directory, has_queues="queues" in parts, has_review="review" in parts))
     except GitopsError as error:
         sys.exit(" ".join(str(error).split()))  # the command shows the log's last line

@@ -39,6 +39,7 @@ class ReadySite:
 
     forge: SiteForge
     has_queues: bool
+    has_review: bool = False
 
 
 class SiteDirectory(LabDirectory):
@@ -61,7 +62,7 @@ class SiteDirectory(LabDirectory):
         """Return the description of the site, or None unless it has finished starting."""
         with suppress(FileNotFoundError):
             data = json.loads(self.ready_file.read_bytes())
-            return ReadySite(SiteForge(**data["forge"]), data["has_queues"])
+            return ReadySite(SiteForge(**data["forge"]), data["has_queues"], data.get("has_review", False))
         return None
 
     def write_ready(self, site: ReadySite) -> None:

@@ -43,10 +43,12 @@ def test_a_second_start_shows_the_running_site_and_changes_nothing(site, run_cli
     with hold_lock(site.site_lock, busy=BlockedError("busy")):
         second = run_cli("lab", "site", "-o", "json")
         with_queues = run_cli("lab", "site", "--queues")
+        with_review = run_cli("lab", "site", "--review")
 
     assert second.json == first.json
     assert second.json["forge"]["logins"] == {"one": "a", "two": "b"}
     assert (with_queues.code, "local-busy" in with_queues.err) == (1, True)
+    assert (with_review.code, "without --review" in with_review.err) == (1, True)
     assert (site.checkout / "draft").exists()
 
 
