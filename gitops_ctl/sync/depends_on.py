@@ -1,15 +1,34 @@
 """Ordering between Syncs with `spec.dependsOn`. No I/O."""
 
 from collections.abc import Callable, Mapping, Sequence
+from typing import NamedTuple
 
 from gitops_ctl.api.fields import find_condition
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.view import view_as
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 
 SyncLookup = Callable[[NamespacedName], JsonObject | None]
 """Looks up a Sync by its key."""
+
+
+class DependencyWait(NamedTuple):
+    """Why a Sync applies nothing. A cycle does not end by itself."""
+
+    message: str
+    is_cycle: bool = False
+
+
+def find_wait(
+    key: NamespacedName, *, edges: Callable[[str], Sequence[str]], find: SyncLookup, newest: Callable[[JsonObject], str]
+) -> DependencyWait | None:
+    """Return why a Sync waits for its dependencies, if it does. `edges` returns the `dependsOn` of a Sync by its name."""
+    if cycle := find_cycle(key.name, edges=edges):
+        return DependencyWait(f"dependsOn has a cycle: {format_list([*cycle, cycle[0]])}", is_cycle=True)
+    unready = list_unready(edges(key.name), namespace=key.namespace, find=find, newest=newest)
+    return DependencyWait(format_list(unready)) if unready else None
 
 
 def list_unready(

@@ -14,7 +14,7 @@ from gitops_ctl.api.names import FIELD_MANAGER, FIELD_MANAGER_STATUS, FINALIZER
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.api.view import view_as
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list, truncate
+from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, InternalError, NotFound, TransientError
 from gitops_ctl.core.ids import NamespacedName, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, get_object
@@ -24,7 +24,7 @@ from gitops_ctl.kube.runtime.leader_election import LeadershipLost
 from gitops_ctl.kube.runtime.status import write_status
 from gitops_ctl.sync.context import ReconcileRequest
 from gitops_ctl.sync.dependencies import SyncDependencies, WrittenStatus
-from gitops_ctl.sync.depends_on import find_cycle, list_unready
+from gitops_ctl.sync.depends_on import find_wait
 from gitops_ctl.sync.desired.rendered import RENDER_ERRORS, RenderPending
 from gitops_ctl.sync.desired.self_managed import find_outdated_field
 from gitops_ctl.sync.finalize import finalize
@@ -251,24 +251,20 @@ class SyncReconciler:
         """Return the outcome to report if a Sync in `spec.dependsOn` is not Ready or forms a cycle, or else None."""
         if not sync.spec.depends_on:
             return None
-        namespace = sync.metadata.namespace
+        key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
         syncs = self._deps.syncs
 
         def get_dependencies(name: str) -> tuple[str, ...]:
-            return view_as(Sync, syncs.get_raw(NamespacedName(namespace, name))).spec.depends_on
-
-        cycle = find_cycle(sync.metadata.name, edges=get_dependencies)
-        if cycle:
-            text = f"dependsOn has a cycle: {format_list([*cycle, cycle[0]])}"
-            return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, text), stalled=True)
+            if name == key.name:  # the cache may be behind
+                return sync.spec.depends_on
+            return view_as(Sync, syncs.get_raw(NamespacedName(key.namespace, name))).spec.depends_on
 
         def get_commit(other: JsonObject) -> str:
             parsed = syncs.get(NamespacedName.from_object(other))
             return self._get_latest_commit(parsed) if parsed is not None else ""
 
-        unready = list_unready(sync.spec.depends_on, namespace=namespace, find=syncs.get_raw, newest=get_commit)
-        if text := format_list(unready):
-            return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, text))
+        if wait := find_wait(key, edges=get_dependencies, find=syncs.get_raw, newest=get_commit):
+            return SyncOutcome(problem=(ErrorCode.DEPENDENCY_NOT_READY, wait.message), stalled=wait.is_cycle)
         return None
 
     async def _set_finalizers(self, sync: Sync, finalizers: list[str]) -> None:

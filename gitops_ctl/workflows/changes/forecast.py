@@ -21,7 +21,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_list, get_object
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.devices.access.operational.compare import LINK_SETTLE_S
@@ -63,7 +63,7 @@ from gitops_ctl.workflows.changes.network import DraftJudgement
 from gitops_ctl.workflows.changes.spec_history import load_histories
 from gitops_ctl.workflows.changes.stage_text import describe_stages, list_unwritable_groups
 from gitops_ctl.workflows.changes.statuses import SyncLimits
-from gitops_ctl.workflows.changes.sync_order import describe_dependent
+from gitops_ctl.workflows.changes.sync_order import apply_draft, find_dependent
 from gitops_ctl.workflows.changes.waits import DraftWrite, plan_waits
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
@@ -329,7 +329,7 @@ def forecast_waves(
 
     writes = []
     closed = {}
-    owners = {}
+    owned = []
     edits = Counter(spec.device for spec in changed.after)
     for key, write in _list_writes(changed, enforced, diffs, view, devices):
         device = NamespacedName(key.namespace, write.new.device)
@@ -356,7 +356,7 @@ def forecast_waves(
             opening = emergency.select_window(window._replace(hold_reason="")).closed
         writes.append(drafted)
         if sync and key in enforced:
-            owners[key] = sync
+            owned.append((sync, drafted))
         if drafted.change and not drafted.has_window_consent and opening:
             closed[device] = opening
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
@@ -370,11 +370,17 @@ def forecast_waves(
     waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
     opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
     blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits
-    after = {key: _apply_order(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()}
-    dependent = describe_dependent(after, limits, writes, owners, waits)
-    waits = {**dict.fromkeys(dependent, ErrorCode.DEPENDENCY_NOT_READY.reason), **waits}
-    blocked = {**dict.fromkeys(dependent, ErrorCode.DEPENDENCY_NOT_READY.reason), **blocked}
-    paused = {**dependent, **paused}
+    dependent = find_dependent(
+        {key: apply_draft(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()},
+        owned,
+        paths=[file.path for file in changed.files],
+        closed={key for key in view.syncs if limits.closed.get(key)},
+        waits=waits,
+    )
+    stopped = {device: ErrorCode.DEPENDENCY_NOT_READY.reason for device, item in dependent.items() if item.is_certain}
+    waits = stopped | waits
+    blocked = stopped | blocked
+    paused = {device: item.message for device, item in dependent.items()} | paused
 
     due = [change for change in changes if change.device not in waits]
     first = due or [change for change in changes if change.device not in blocked]
@@ -443,14 +449,6 @@ def _find_version(store: ObjectStore, changed: ChangedSpecs, spec: DeclaredSpec)
 
 def _list_written(write: PlannedWrite) -> tuple[str, ...]:
     return read_state(write.config).written_commits if write.config else ()
-
-
-def _apply_order(live: JsonObject, drafted: JsonObject | None) -> JsonObject:
-    """Return a live Sync with the spec of the draft. A suspension may have been made in the cluster, and stays."""
-    if drafted is None:
-        return live
-    suspend = get_bool(live, "spec", "suspend") or get_bool(drafted, "spec", "suspend")
-    return {**live, "spec": {**get_object(drafted, "spec"), "suspend": suspend}}
 
 
 def _has_window_consent(store: ObjectStore, changed: ChangedSpecs, write: PlannedWrite) -> bool:

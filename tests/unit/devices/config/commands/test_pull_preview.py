@@ -34,7 +34,7 @@ from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
 from tests.support.git.source.patches import sign_patch
-from tests.support.trust.scenario import DEFAULT_RULES
+from tests.support.trust.scenario import DEFAULT_RULES, config_map
 from tests.unit.cli.rollout.test_plan import policy
 
 DIGEST = "sha256:" + "a" * 64
@@ -180,6 +180,7 @@ async def test_the_waves_and_a_pause_are_shown_as_text(campus):
 
 
 NEVER_OPEN = [{"kind": "deny", "schedule": "* * * * *", "duration": "1h"}]
+BUSY = {"conditions": [{"type": "Ready", "status": "Unknown", "reason": "Progressing"}]}
 HELD = {"conditions": [{"type": "Ready", "status": "False", "reason": "ObjectsHeld", "message": "of another source"}]}
 
 
@@ -192,6 +193,9 @@ HELD = {"conditions": [{"type": "Ready", "status": "False", "reason": "ObjectsHe
         pytest.param({"spec": {"windows": NEVER_OPEN}}, "b", False, id="closed window and nothing to apply"),
         pytest.param({"spec": {"wait": True}, "paused": True}, "ab", True, id="waits for a paused switch"),
         pytest.param({"spec": {}, "paused": True}, "ab", False, id="only applies a paused switch"),
+        pytest.param({"spec": {"windows": NEVER_OPEN}}, "bc", True, id="closed window and another kind"),
+        pytest.param({"spec": {}, "status": HELD}, "bc", None, id="may be repaired"),
+        pytest.param({"spec": {}, "status": BUSY}, "b", None, id="progressing"),
         pytest.param({"spec": {"suspend": True}}, "b", True, id="suspended"),
         pytest.param({"spec": {"dependsOn": ["missing"]}}, "b", True, id="depends on a missing one"),
         pytest.param({"spec": {"dependsOn": ["site"]}}, "b", True, id="cycle"),
@@ -201,17 +205,22 @@ HELD = {"conditions": [{"type": "Ready", "status": "False", "reason": "ObjectsHe
 async def test_a_switch_is_not_counted_as_written_while_its_sync_waits_for_another(campus, first, changed, waits):
     pauses = {ANNOTATION_PAUSES: json.dumps([{"by": "operator", "names": ["a"]}])} if first.get("paused") else {}
     metadata = {"name": "first", "namespace": "demo", "annotations": pauses}
-    spec = {"sourceRef": {"name": "network"}, **first["spec"]}
+    spec = {"sourceRef": {"name": "network"}, "path": "first", **first["spec"]}
     campus.other_syncs = [{"metadata": metadata, "spec": spec, "status": first.get("status", {})}]
     campus.sync["spec"]["dependsOn"] = ["first"]
     for obj in (campus.configs[0], campus.devices[0]):
         annotations = obj["metadata"]["annotations"]
         annotations[ANNOTATION_OWNER_ID] = annotations[ANNOTATION_OWNER_ID].replace("/site:", "/first:")
 
-    comment = await campus.comment_on(*(a_config(name, vlan="staff") for name in changed))
+    files = as_files(*(a_config(name, vlan="staff") for name in changed if name in "ab"))
+    if changed != "b":  # the Sync `first` has a changed document
+        files["first/c.yaml"] = config_map("c")
+    head = campus.bench.head(files, signer=campus.bench.team["ann"])
+    report = await LiveStateChecker(campus, campus).check(campus.bench.order(head))
+    comment = format_comment(report, head=head, base_branch="main")
 
-    assert ("b (DependencyNotReady" in comment) is waits
-    assert not waits or "written only to b" not in comment
+    assert ("b (DependencyNotReady" in comment, "dependsOn" in comment) == (waits is True, waits is not False)
+    assert waits is not True or "written only to b" not in comment
     assert "of another source" not in campus.given
 
 
