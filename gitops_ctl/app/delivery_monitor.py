@@ -29,7 +29,7 @@ from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.source.checks.commit_results import CommitResults, list_outcomes
 from gitops_ctl.git.source.checks.commit_status import build_commit_status
-from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
+from gitops_ctl.git.source.checks.previews import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
 from gitops_ctl.git.source.delivery import Delivery, SourceDelivery
 from gitops_ctl.git.source.status import format_error

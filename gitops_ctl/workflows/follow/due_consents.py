@@ -14,7 +14,8 @@ from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import LoadLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.source.checks.consent_offer import ConsentOffer, build_offer
+from gitops_ctl.git.source.checks.consent_offer import build_offer
+from gitops_ctl.git.source.checks.previews import ConsentOffer
 from gitops_ctl.jobs import registry
 from gitops_ctl.jobs.change import DueAnnotation
 from gitops_ctl.jobs.state import CommitStage

@@ -11,7 +11,8 @@ from gitops_ctl.core.ids import split_numbers
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
-from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer, format_offer
+from gitops_ctl.git.source.checks.consent_offer import format_offer
+from gitops_ctl.git.source.checks.previews import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.delivery import Delivery, DeliveryReason, build_waiting_condition, name_commit
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.workflows.follow.steps import FollowResult, FollowStep, decide_result

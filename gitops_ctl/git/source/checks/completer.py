@@ -24,8 +24,8 @@ from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.github_app import GithubAppTokens
 from gitops_ctl.git.forge.model import PullRequest
 from gitops_ctl.git.source.checks.completion import Completion, Obstacle
-from gitops_ctl.git.source.checks.consent_offer import ConsentOffer
 from gitops_ctl.git.source.checks.model import MergeVerdict, PullCheckRequest, PullReport, keep_offered_methods
+from gitops_ctl.git.source.checks.previews import ConsentOffer
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.signatures.signing import load_signer
 from gitops_ctl.trust.verify.completion_trailer import format_trailers

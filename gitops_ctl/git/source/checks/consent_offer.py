@@ -6,7 +6,6 @@ A value is shown whole or not at all, because a part of it is of no use.
 import json
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
@@ -21,6 +20,7 @@ from gitops_ctl.documents.edit.editor import SpliceRefused
 from gitops_ctl.documents.edit.flow import splice_any_style
 from gitops_ctl.documents.edit.location import build_annotation_edits, list_documents
 from gitops_ctl.git.forge.messages import MAX_BODY, MAX_LINE, format_code, format_code_block
+from gitops_ctl.git.source.checks.previews import ConsentFile, ConsentOffer
 from gitops_ctl.jobs.change import DueAnnotation
 
 _MAX_LISTED: Final = 5
@@ -41,32 +41,6 @@ _EFFECTS: Final = {
 """The consents that lift a safeguard which the rest of the comment does not describe."""
 _PATCH_END: Final = "# end of the patch"
 """Git refuses a patch whose last line is unfinished, and a forge's copy button drops the last line break."""
-
-
-@dataclass(frozen=True, slots=True)
-class ConsentFile:
-    """A file that needs annotations.
-
-    Attributes:
-        path: empty if it is not known, as for a rendered object.
-        annotations: the object, the key and the value of each.
-        patch: empty if the file has to be edited by hand.
-    """
-
-    path: str
-    annotations: tuple[tuple[str, str, str], ...]
-    patch: str = ""
-
-
-@dataclass(frozen=True, slots=True)
-class ConsentOffer:
-    """The first of `count` files that need annotations. No comment has room for more."""
-
-    files: tuple[ConsentFile, ...] = ()
-    count: int = 0
-
-
-NO_OFFER: Final = ConsentOffer()
 
 
 def build_offer(store: ObjectStore, commit: str, due: Iterable[DueAnnotation]) -> ConsentOffer:
@@ -159,7 +133,7 @@ def format_offer(offer: ConsentOffer, *, place: str, room: int) -> list[str]:
 
 def _format_entry(file: ConsentFile) -> str:
     place = format_code(file.path, limit=MAX_LINE) if file.path else "the document that declares it"
-    blocks = []
+    blocks: list[str] = []
     for name, key, value in file.annotations:
         # In JSON's quotes, any value is one line of YAML, and can hide no marker.
         line = f"{key}: {json.dumps(value)}".replace("<", "\\u003c")

@@ -15,8 +15,7 @@ from gitops_ctl.core.errors import GitopsError, InternalError
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.forge.model import StatusState
 from gitops_ctl.git.source.checks.completion import Completion
-from gitops_ctl.git.source.checks.consent_offer import NO_OFFER, ConsentOffer
-from gitops_ctl.git.source.checks.previews import DeviceChanges, NetworkImpact, PullPlan
+from gitops_ctl.git.source.checks.previews import NO_OFFER, ConsentOffer, DeviceChanges, NetworkImpact, PullPlan
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 
 MAX_DIAGNOSTICS: Final = 50

@@ -73,6 +73,32 @@ class NetworkImpact:
     levels: Mapping[str, str] = field(default_factory=dict)
 
 
+@dataclass(frozen=True, slots=True)
+class ConsentFile:
+    """A file that needs annotations.
+
+    Attributes:
+        path: empty if it is not known, as for a rendered object.
+        annotations: the object, the key and the value of each.
+        patch: empty if the file has to be edited by hand.
+    """
+
+    path: str
+    annotations: tuple[tuple[str, str, str], ...]
+    patch: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ConsentOffer:
+    """The first of `count` files that need annotations. No comment has room for more."""
+
+    files: tuple[ConsentFile, ...] = ()
+    count: int = 0
+
+
+NO_OFFER: Final = ConsentOffer()
+
+
 def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) -> tuple[DeviceChanges, ...]:
     """Cut (devices, lines) groups of changes to the number and size that fit into a comment, keeping the totals."""
     shown: list[DeviceChanges] = []

@@ -7,9 +7,10 @@ import yaml
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.git.source.checks.consent_offer import ConsentFile, ConsentOffer, build_offer
+from gitops_ctl.git.source.checks.consent_offer import build_offer
 from gitops_ctl.git.source.checks.messages import MAX_COMMENT_LENGTH, format_comment
 from gitops_ctl.git.source.checks.model import PullDiagnostic, PullReport
+from gitops_ctl.git.source.checks.previews import ConsentFile, ConsentOffer
 from gitops_ctl.jobs.change import DueAnnotation
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.source.completed_pulls import ACCESS, DATA, CompletedPulls, build_data
