@@ -11,7 +11,7 @@ from gitops_ctl.api.names import FIELD_MANAGER_STATUS
 from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, describe_emergency
 from gitops_ctl.core.conditions import Condition, format_list
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -89,26 +89,27 @@ async def propose_ratifications(
 
     A GitopsError is logged, not raised: no commit waits for this, and the next poll tries again.
     """
-    if source.spec.proposer is None:
+    due = [item for item in emergencies if not (item.is_ratified and item.commit in withdrawn)]
+    if source.spec.proposer is None or not due:
         return
-    for emergency in emergencies:
-        if emergency.is_ratified and emergency.commit in withdrawn:
-            continue
-        desired = _build_proposal(source, emergency)
-        path = PROPOSAL.path(desired.namespace, desired.name)
-        try:
-            stored = await client.find(path)
-            if not emergency.is_ratified and (stored is None or not has_change(stored)):
-                await client.apply(path, build_proposal(desired), manager=FIELD_MANAGER_STATUS, force=True)
-            elif emergency.is_ratified and stored is not None and has_change(stored):
-                await client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_STATUS, force=True)
-        except GitopsError as error:
-            log.warning("ratification not proposed", commit=emergency.commit, code=error.code.label)
-            return
-        if emergency.is_ratified:
-            withdrawn.add(emergency.commit)
-        else:
-            withdrawn.discard(emergency.commit)
+
+    try:
+        listed = await client.list_all(PROPOSAL.path(source.metadata.namespace))  # the manager may not `get` one
+        open_proposals = {get_str(item, "metadata", "name"): item for item in listed.items if has_change(item)}
+        for emergency in due:
+            desired = _build_proposal(source, emergency)
+            path = PROPOSAL.path(desired.namespace, desired.name)
+            stored = open_proposals.get(desired.name)
+            if emergency.is_ratified:
+                if stored is not None:
+                    await client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_STATUS, force=True)
+                withdrawn.add(emergency.commit)
+            else:
+                withdrawn.discard(emergency.commit)
+                if stored is None:
+                    await client.apply(path, build_proposal(desired), manager=FIELD_MANAGER_STATUS, force=True)
+    except GitopsError as error:
+        log.warning("ratification not proposed", code=error.code.label)
 
 
 def _build_proposal(source: git_source.GitSource, emergency: Emergency) -> DesiredProposal:
