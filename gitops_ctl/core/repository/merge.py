@@ -138,11 +138,11 @@ def merge_text(store: ObjectStore, *, base: TreeEntry, ours: TreeEntry, theirs: 
     """
     if not all(side.is_file and _is_mergeable(store, side.id) for side in (base, ours, theirs)):
         return False, None
-    entries = (
+    first, second, third = (
         pygit2.IndexEntry(side.name, pygit2.Oid(hex=side.id), FileMode(side.mode)) for side in (base, ours, theirs)
     )
     try:
-        result = store.repository.merge_file_from_index(*entries)
+        result = store.repository.merge_file_from_index(first, second, third)
     except UnicodeDecodeError, RuntimeError:  # RuntimeError is raised for an empty result
         return False, None
     return result.automergeable, result.contents.encode()

@@ -114,11 +114,12 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
     """
     with ObjectStore.open(path) as store:
         verdict = judge_range(store, request=request, cache=caches.verdicts)
-        if verdict.accepted is None or not store.contains(verdict.accepted):
+        accepted = verdict.accepted
+        if accepted is None or not store.contains(accepted):
             return VerificationResult(verdict, request.tag)
 
         # From here on, both have the whole record of emergencies. The planner reads it from the provenance.
-        tree = store.links(verdict.accepted).tree
+        tree = store.links(accepted).tree
         emergencies = update_emergencies(store, request, verdict)
         verdict = replace(verdict, emergencies=emergencies)
         request = replace(request, emergencies=emergencies)
@@ -128,13 +129,11 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
             return VerificationResult(verdict, request.tag, tree)
 
         _remember_policy(store, tree, request.policy_path, caches)
-        counted = collect_used_evidence(store, verdict.accepted, request=request, caches=caches.verdicts)
+        counted = collect_used_evidence(store, accepted, request=request, caches=caches.verdicts)
 
         # Trace who introduced each value. That may need the reviews of an older pull request.
         try:
-            provenance = _trace_provenance(
-                store, verdict.accepted, tree=tree, request=request, caches=caches, limits=limits
-            )
+            provenance = _trace_provenance(store, accepted, tree=tree, request=request, caches=caches, limits=limits)
         except CommitRefused as error:
             if not error.details.needs_inspection:
                 raise

@@ -19,12 +19,11 @@ from gitops_ctl.trust.emergency.declaration import (
     PERIOD,
     RATIFICATIONS,
     TRAILER,
-    DeclaredEmergency,
     Emergency,
-    find_declared_emergency,
     read_ratified_commit,
 )
 from gitops_ctl.trust.emergency.exact_revert import RevertComparison
+from gitops_ctl.trust.emergency.trailer import DeclaredEmergency, find_declared_emergency
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import EMERGENCY_VERB, ORDINARY_VERBS, PolicyRule, TrustPolicy
 from gitops_ctl.trust.recovery.declaration import read_recovery

@@ -17,7 +17,8 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.trust.chain import build_verifier
 from gitops_ctl.trust.checkout import Checkout
-from gitops_ctl.trust.emergency.declaration import Emergency, find_declared_emergency
+from gitops_ctl.trust.emergency.declaration import Emergency
+from gitops_ctl.trust.emergency.trailer import find_declared_emergency
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind
 from gitops_ctl.trust.recovery.history import follow_recoveries
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph

@@ -84,7 +84,8 @@ def _keep_settings(path: str, committed: bytes | None, reverted: bytes | None) -
 
     settings = {name: value for name, value in get_object(old[0], "spec").items() if name not in GENERATED_FIELDS}
     document = {**old[0], "spec": {**settings, **get_generated(new[0])}}
-    header = b"".join(takewhile(lambda line: line.startswith(b"#"), committed.splitlines(keepends=True)))
+    comments = takewhile(lambda line: line.startswith(b"#"), committed.splitlines(keepends=True))
+    header = b"".join(comments)
     return header + (format_spaced(document) if is_spaced(committed) else format_yaml(document)).encode()
 
 
