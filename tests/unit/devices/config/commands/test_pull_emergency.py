@@ -85,3 +85,14 @@ async def test_it_does_not_pass_a_revert_that_may_arrive_late(campus):
 @pytest.mark.ci
 async def test_one_that_is_no_emergency_waits_for_an_approval_and_is_told_why(campus):
     assert await check(campus, signer="ann") == ("pending", [("warning", ErrorCode.EMERGENCY_REFUSED.label)])
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(("signer", "is_staged"), [("eve", False), ("ann", True)])
+async def test_the_preview_names_no_stage_for_it(campus, signer, is_staged):
+    campus.sync["spec"]["stages"] = [{"name": "pilot", "selector": {"matchLabels": {"pilot": "yes"}}}, {"name": "rest"}]
+    repo = campus.bench.scenario.repo
+    repo.branch("undo", at=campus.bench.base)
+    head = repo.commit(GOOD, signer=usual_team()[signer], message=MESSAGE)
+    report = await LiveStateChecker(campus, campus).check(campus.bench.order(head))
+    assert ("Stage rest" in repr(report)) == is_staged
