@@ -14,9 +14,11 @@ from gitops_ctl.web import reader
 from gitops_ctl.web.reader import ViewReader
 from gitops_ctl.web.snapshot import Snapshot
 from tests.doubles.apiserver.faults import Fault
+from tests.support.api.documents import a_source, with_status
 from tests.support.api.proposals import a_full_proposal
-from tests.support.devices.config.configs import a_checked_config
+from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config
 from tests.support.devices.config.history import record_state
+from tests.support.git.source.notes import ReviewedRepository
 from tests.support.ui.campus import STAR, Campus
 from tests.support.ui.server import OPTIONS, commit_campus, open_view, read_cells, read_lines
 
@@ -114,6 +116,26 @@ async def test_after_a_rollback_the_revert_comes_first_and_no_page_has_a_word_of
         text = read_text(re.sub("<code>.*?</code>", "", await view.read(path)))
         assert (KUBERNETES_WORDS.findall(text), "Move the uplinks" in text) == ([], path in with_subject), path
     assert "IOSXEConfig access-1" in await view.read("devices/team-a/access-1/objects")
+
+
+async def test_a_write_has_its_author_its_approver_and_its_pull_request(view, campus, tmp_path):
+    project = ReviewedRepository.make(tmp_path)
+    merge = project.merge()
+    project.record(merge, "bob")
+    root = project.harness.scenario.root
+    record = {"policyDigest": DIGEST, "keySetDigest": DIGEST, "root": root.commit, "verifierVersion": "1"}
+    source = with_status(
+        a_source(trust={"root": {"commit": root.commit, "policyDigest": root.policy_digest}}),
+        accepted={**record, "revision": merge, "at": MOMENT},
+    )
+    campus.roll_back("access-1", merge)
+    vlans = {"vlan": {"vlans": [{"id": 10}]}}
+    record_state(tmp_path / "history.git", vlans, device="team-a/access-1", trigger="Change", commit=merge)
+    await view.add_all([source, *campus.list_objects()])
+
+    page = await view.read("devices/team-a/access-1")
+    assert [read_cells(page, label) for label in ("Author", "Approved by", "Pull request")] == [["ann"], ["bob"], ["7"]]
+    assert "pull request 7 by ann, approved by bob" in read_text(page)
 
 
 async def test_the_cabling_shows_each_state_and_the_waves_of_a_running_change(view, campus, tmp_path):

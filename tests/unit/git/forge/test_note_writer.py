@@ -2,18 +2,22 @@
 
 import json
 from base64 import b64encode
+from dataclasses import replace
 
 import pytest
 
+from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.repository.remote.fetch import NOTES_REF
 from gitops_ctl.git.source import restore
-from tests.support.git.forge.merges import AUTHOR, SECOND
+from gitops_ctl.git.source.note_writer import NotesState
+from gitops_ctl.trust.emergency.declaration import Emergency
+from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND
 from tests.support.git.forge.pulls import GithubPulls
 from tests.support.git.forge.squash_contract import A, B, TeamFixture
 from tests.support.git.forge.squashing_team import SOURCE
 from tests.support.git.source.notes import MOMENT, read_records, sign_as
-from tests.support.trust.scenario import config_map, usual_team
+from tests.support.trust.scenario import NOW, config_map, usual_team
 
 pytestmark = pytest.mark.ci
 
@@ -137,3 +141,19 @@ class TestNotes(TeamFixture):
         await team.require_rejected()
         await team.notes.push_queued()
         assert team.git.pushes == []
+
+    async def test_the_merge_of_an_emergency_gets_a_note_with_its_pull_request_and_no_approval(self, team):
+        await set_proposer(team)
+        head = team.commit({A: config_map("a")}, by=AUTHOR)
+        merge = team.merge(APPROVER, how="merge")
+        await team.require_accepted(merge)
+
+        obj = await team.client.get(SOURCE)
+        source = parse_git_source(obj)
+        emergency = Emergency(merge, head, "a" * 40, AUTHOR, "down", NOW)
+        accepted = replace(restore.parse_acceptance(source.status), reviews=(), emergencies=(emergency,))
+        team.notes.request(obj, source, NotesState(), accepted)
+        await team.notes.push_queued()
+
+        (record,) = read_records(team.repo, merge)
+        assert (record["number"], record["head"], record["reviewers"]) == (1, head, [])
