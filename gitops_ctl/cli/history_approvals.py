@@ -23,7 +23,7 @@ from gitops_ctl.workflows.changes.cluster_view import find_branches, get_accepte
 from gitops_ctl.workflows.checkout.sources import list_checkout_sources
 
 _WEEKDAYS: Final = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
-_WITHOUT_NOTE: Final = "the controller has no valid note of the merge; its pull request at the forge has the reviews"
+_WITHOUT_NOTE: Final = "the merge has no valid note, or is not above the pinned root; its pull request has the reviews"
 
 
 @dataclass(slots=True)
@@ -85,7 +85,7 @@ def read_approvals(
             # Only the note has the pull request of an emergency.
             lacks_note = any(item.emergency and not item.pull_request for item in result.by_commit.values())
             if (result.list_unknown() or lacks_note) and branches.remote:
-                _fetch_branch_and_notes(branches)
+                result.problem = _fetch_branch_and_notes(branches) or result.problem
                 _read_commits(result, changes, whole, _open_reader(branches, source))
     except GitopsError as error:
         result.problem = (
@@ -111,10 +111,15 @@ def _open_reader(branches: ReviewBranches, source: JsonObject) -> ApprovalReader
     return ApprovalReader(branches.checkout, tip, source)
 
 
-def _fetch_branch_and_notes(branches: ReviewBranches) -> None:
+def _fetch_branch_and_notes(branches: ReviewBranches) -> str:
+    """Fetch, and return what went wrong. The notes are never forced: this clone may have the last whole copy."""
     main = f"+refs/heads/{branches.main}:refs/remotes/{branches.remote}/{branches.main}"
-    notes = f"+{NOTES_REF.full}*:{NOTES_REF.full}*"  # unlike a name, a pattern need not match
-    run_git_unattended("fetch", "--quiet", "--", branches.remote, main, notes, directory=branches.checkout.path)
+    notes = f"{NOTES_REF.full}*:{NOTES_REF.full}*"  # unlike a name, a pattern need not match
+    try:
+        run_git_unattended("fetch", "--", branches.remote, main, notes, directory=branches.checkout.path)
+    except GitopsError as error:
+        return f"{error.message}; if Git rejects the notes, they were rewritten on the server, so keep this clone"
+    return ""
 
 
 def _read_commits(

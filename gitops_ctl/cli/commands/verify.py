@@ -157,10 +157,16 @@ def _advise_on_notes(checkout: Checkout, recorded: RecordedApprovals, *, is_acce
     if recorded.invalid:
         yield (
             f"warning: the note of {format_list(sorted(merge[:12] for merge in recorded.invalid))} does not count: it "
-            "lacks the approvals, or the signature of a proposer's key that is trusted; see the reviews at the forge"
+            "lacks the approvals, contradicts itself, or is not signed with a proposer's key from before that merge; "
+            "see the reviews at the forge"
         )
-    if recorded.missing or recorded.invalid:
-        count = pluralize(len(recorded.missing | recorded.invalid), "merge")
+    for recovery in recorded.recoveries:
+        yield (
+            f"the recovery {recovery[:12]} skips a merge, which has no note if the controller has rejected it; until a "
+            f"later merge has one, verify only the range {recovery[:12]}..{recorded.request.tip[:12]}"
+        )
+    if recorded.missing:
+        count = pluralize(len(recorded.missing), "merge")
         yield f"this clone lacks the controller's record of the approvals of {count}; fetch its notes, and verify again:"
         yield f"  {format_fetch_command(find_remote(checkout, get_branch(checkout)))}"
         yield "it writes a note once it has accepted a merge, if its GitSource has spec.proposer"

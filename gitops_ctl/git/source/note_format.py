@@ -13,10 +13,10 @@ from typing import Final
 
 from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.gitops.git_source import ReviewEvidence
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.repository.commit_builder import PayloadSigner
+from gitops_ctl.core.repository.commit_builder import PayloadSigner, find_file
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.core.repository.tree import find_entry
 
 MAX_NOTE_BYTES: Final = 64 * 1024
 _RECORD_START: Final = re.compile(rb"(?m)^(?=\{$)")
@@ -52,11 +52,18 @@ def list_records(note: bytes) -> Iterator[SignedRecord]:
 
 
 def read_note(store: ObjectStore, tree: str, merge: str) -> tuple[str, bytes]:
-    """Return the path of a merge's note in a tree of notes, and its text, which is empty if it is missing or too long."""
-    usual = f"{merge[:2]}/{merge[2:]}"
+    """Return the path of a merge's note in a tree of notes, and its text, which is empty if it is missing or too long.
+
+    The path is empty if other files block each place for it.
+    """
+    free = []
     # `git notes` moves all notes to the depth that suits their number.
-    for path in (usual, merge, f"{merge[:2]}/{merge[2:4]}/{merge[4:]}"):
-        entry = find_entry(store, tree, path)
-        if entry is not None and entry.is_file:
+    for path in (f"{merge[:2]}/{merge[2:]}", merge, f"{merge[:2]}/{merge[2:4]}/{merge[4:]}"):
+        try:
+            entry = find_file(store, tree, path)
+        except Refused:  # somebody has pushed a directory there, or a file above it
+            continue
+        if entry is not None:
             return path, store.blob(entry.id) if store.size(entry.id) <= MAX_NOTE_BYTES else b""
-    return usual, b""
+        free.append(path)
+    return next(iter(free), ""), b""

@@ -18,7 +18,7 @@ from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import pluralize
-from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound
+from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.commit_builder import GitIdentity, PayloadSigner, commit_files
@@ -101,11 +101,16 @@ class NoteWriter:
             obj, source, state = self._queued.pop(key)
             entries = dict(state.waiting)
             try:
-                await self._push(source, entries)
+                failed = await self._push(source, entries)
             except Exception as error:  # noqa: BLE001 - the notes of the other sources must go on
                 self._report_failure(obj, state, error)
+                continue
+
+            for merge in entries.keys() - failed.keys():
+                del state.waiting[merge]
+            if failed:
+                self._report_failure(obj, state, next(iter(failed.values())))
             else:
-                state.waiting = {merge: entry for merge, entry in state.waiting.items() if merge not in entries}
                 state.failures = 0
 
     def _report_failure(self, obj: JsonObject, state: NotesState, error: Exception) -> None:
@@ -118,7 +123,8 @@ class NoteWriter:
         note = f"the approvals are not stored in {NOTES_REF.full} yet, which is tried again: {cause}"
         self._deps.events.emit(obj, type="Warning", reason=GitSourceReason.NOTES_NOT_PUSHED, action="Push", note=note)
 
-    async def _push(self, source: GitSource, entries: Mapping[str, JsonObject]) -> None:
+    async def _push(self, source: GitSource, entries: Mapping[str, JsonObject]) -> Mapping[str, GitopsError]:
+        """Push the records that the server lacks. Return why some merges have none yet; they hold back no other."""
         deps = self._deps
         secret = await credentials.read_signing_key(deps.client, source=source)
         signer = load_signer(secret.data, subject=secret.subject, clock=deps.clock)
@@ -131,13 +137,9 @@ class NoteWriter:
             base = await self._fetch_notes(remote)
             notes = await asyncio.to_thread(_read_unrecorded, remote.repository, base, entries, signer=signer)
 
-            changes = {}
-            for merge, (path, text) in notes.items():
-                if entry := await self._add_pull_request(source, entries[merge]):
-                    # The other text may be the record of an earlier key, so it stays if there is room.
-                    changes[path] = (sign_record(entry, signer) + text)[:MAX_NOTE_BYTES]
+            changes, failed = await self._sign_notes(source, entries, notes, signer=signer)
             if not changes:
-                return
+                return failed
 
             now = deps.clock.wall()
             commit = await asyncio.to_thread(
@@ -147,6 +149,32 @@ class NoteWriter:
             deps.require_leader()
             remote = replace(remote, credentials=login)
             await deps.git.push(PushRequest(remote, f"{commit}:{NOTES_REF.full}", base, base, tuple(changes)))
+            return failed
+
+    async def _sign_notes(
+        self,
+        source: GitSource,
+        entries: Mapping[str, JsonObject],
+        notes: Mapping[str, tuple[str, bytes]],
+        *,
+        signer: PayloadSigner,
+    ) -> tuple[dict[str, bytes], dict[str, GitopsError]]:
+        """Return the new text of each of the `notes` by path, and an error for each merge that cannot have one now."""
+        changes = {}
+        failed: dict[str, GitopsError] = {}
+        for merge, (path, text) in notes.items():
+            if not path:
+                failed[merge] = Refused(f"other files are in the place of the note of {merge}", hint="remove them")
+                continue
+            try:
+                entry = await self._add_pull_request(source, entries[merge])
+            except GitopsError as error:
+                failed[merge] = error
+                continue
+            if entry is not None:
+                # The other text may be the record of an earlier key, so it stays if there is room.
+                changes[path] = (sign_record(entry, signer) + text)[:MAX_NOTE_BYTES]
+        return changes, failed
 
     async def _add_pull_request(self, source: GitSource, entry: JsonObject) -> JsonObject | None:
         """Return an entry with the number of its pull request; None if the forge has none for that merge."""
@@ -154,7 +182,7 @@ class NoteWriter:
             return entry
         try:
             reading = await self._deps.reviews(source)(get_str(entry, "merge"))
-        except NotFound, BlockedError:  # that would not end, and must not keep the other notes back
+        except NotFound, BlockedError:  # a retry would not help
             return None
         found = {"forge": reading.forge, "number": reading.evidence.number, "readAt": to_rfc3339(reading.read_at)}
         return {**entry, **found, "reviewers": []}

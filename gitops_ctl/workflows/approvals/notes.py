@@ -14,11 +14,12 @@ from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.signatures.base import SignatureRefused, verify_signature
 from gitops_ctl.trust.signatures.registry import VERIFIERS
+from gitops_ctl.trust.verify.reviews import find_account_owner
 
 
 def format_fetch_command(remote: str) -> str:
-    """Return the command that fetches the notes, which a clone lacks."""
-    return shlex.join(("git", "fetch", remote or "origin", f"+{NOTES_REF.full}:{NOTES_REF.full}"))
+    """Return the command that fetches the notes, which a clone lacks. It never overwrites rewritten ones."""
+    return shlex.join(("git", "fetch", remote or "origin", f"{NOTES_REF.full}:{NOTES_REF.full}"))
 
 
 class NoteReader:
@@ -42,12 +43,26 @@ class NoteReader:
 
         with suppress(GitopsError):  # a damaged note is none
             _, note = read_note(self._store, self._store.links(self._notes).tree, merge)
-            for record in list_records(note):
-                if self._is_by_proposer(record, merge) and (evidence := record.parse(merge=merge)):
-                    return evidence
+            signed = (record.parse(merge=merge) for record in list_records(note) if self._is_by_proposer(record, merge))
+            records = list(filter(None, signed))
+            # If the keys of two proposers disagree, nothing shows which one is the controller's.
+            if len(set(map(_summarize, records))) == 1 and self._has_true_names(records[0]):
+                return records[0]
             if note:
                 self.invalid.add(merge)
         return None
+
+    def _has_true_names(self, record: ReviewEvidence) -> bool:
+        """Return True if the policy gives each reviewer's account to the person that the record names."""
+        policy = self._policies.get(self._store.commit(record.merge).parents[0])
+        for reviewer in record.reviewers:
+            login, _, number = reviewer.account.partition("#")
+            if number and not number.isdecimal():
+                return False
+            owner = find_account_owner(login, int(number or 0), policy=policy)
+            if owner is None or owner.name != reviewer.person:
+                return False
+        return True
 
     def _is_by_proposer(self, record: SignedRecord, merge: str) -> bool:
         # Only the keys from before the merge count. Otherwise it could add the key that vouches for it.
@@ -70,3 +85,8 @@ class NoteReader:
         if any(entry.fingerprint in signer.fingerprints for entry in revoked):
             return False
         return signer.key.owner.kind is OwnerKind.PROPOSER
+
+
+def _summarize(record: ReviewEvidence) -> tuple[object, ...]:
+    """Return what two readings of one pull request have in common."""
+    return record.head, record.number, record.reviewers, record.inspection

@@ -5,13 +5,13 @@ from dataclasses import dataclass, field, replace
 
 from gitops_ctl.api.gitops.git_source import ReviewEvidence
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.repository.history import list_commits_between
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.git.source.restore import parse_evidence
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import CommitReport
 from gitops_ctl.trust.policy.cache import PolicyReader
-from gitops_ctl.trust.recovery.history import follow_recoveries
+from gitops_ctl.trust.recovery.history import follow_recoveries, get_recoveries, get_stored
 from gitops_ctl.workflows.approvals.notes import NoteReader
 
 
@@ -24,6 +24,7 @@ class RecordedApprovals:
         records: by commit, the record with which it passes.
         missing: the merges that have no note.
         invalid: the merges whose note is forged, or does not have the approvals that they need.
+        recoveries: those that skip a waiting merge, while no later note shows that the controller has accepted them.
     """
 
     request: RangeRequest
@@ -31,6 +32,7 @@ class RecordedApprovals:
     records: Mapping[str, ReviewEvidence] = field(default_factory=dict)
     missing: frozenset[str] = frozenset()
     invalid: frozenset[str] = frozenset()
+    recoveries: Sequence[str] = ()
 
 
 def verify_with_notes(
@@ -63,12 +65,20 @@ def verify_with_notes(
     merged = []
     records = {}
     unproven = set()
+    recoveries = []
     for report in second:
         if report.commit not in waiting:
             merged.append(report)
             continue
         first, merge = waiting[report.commit]
-        if report.accepted is not None and merge in found:
+        if recovery := _find_recovery(store, report.commit):
+            # A rejected merge gets no note. But the controller accepts a later one only on top of the recovery.
+            if any(is_ancestor(store, recovery, later) for later in found):
+                merged.append(replace(first, refused=None, skipped_by=recovery))
+            else:
+                merged.append(first)
+                recoveries.append(recovery)
+        elif report.accepted is not None and merge in found:
             merged.append(report)
             records[report.commit] = found[merge]
         else:  # a note rejects nothing either, so nobody is told to recover because of one
@@ -76,4 +86,13 @@ def verify_with_notes(
             unproven.add((report.refused and report.refused.details.merge) or merge)
 
     invalid = unproven & (notes.invalid | found.keys())
-    return RecordedApprovals(noted, merged, records, frozenset(unproven - invalid), frozenset(invalid))
+    return RecordedApprovals(noted, merged, records, frozenset(unproven - invalid), frozenset(invalid), recoveries)
+
+
+def _find_recovery(store: ObjectStore, commit: str) -> str:
+    """Return the recovery that skips a commit, or ""."""
+    stored = get_stored(store)
+    for recovery in get_recoveries(store):
+        if is_ancestor(stored, commit, recovery.parent) and not is_ancestor(stored, commit, recovery.base):
+            return recovery.commit
+    return ""

@@ -94,7 +94,10 @@ class ApprovalReader:
         """Return who wrote and approved a commit. All is unknown if the followed branch in the checkout lacks it."""
         with suppress(GitopsError, ValueError):
             if self._store.contains(commit) and is_ancestor(self._store, commit, self._graph.root):
-                return CommitApproval(approvers=())  # the pinned root needs no approval
+                # Below a root that was pinned anew, a commit may have had approvals, but nothing verifies them.
+                trees = (self._store.links(parent).tree for parent in self._store.links(commit).parents)
+                had_policy = any(find_entry(self._store, tree, self._verifier.scope.policy_path) for tree in trees)
+                return CommitApproval(approvers=None if had_policy else ())
             if step := self._find_step(commit):
                 return self._read_step(step)
         return CommitApproval()

@@ -12,6 +12,7 @@ from gitops_ctl.core.repository.remote.fetch import NOTES_REF
 from gitops_ctl.git.source import restore
 from gitops_ctl.git.source.note_writer import NotesState
 from gitops_ctl.trust.emergency.declaration import Emergency
+from tests.support.core.repository.repositories import tree_bytes
 from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND
 from tests.support.git.forge.pulls import GithubPulls
 from tests.support.git.forge.squash_contract import A, B, TeamFixture
@@ -126,6 +127,16 @@ class TestNotes(TeamFixture):
         await team.notes.push_queued()
         assert (len(read_records(team.repo, merge)), verify(team, capsys)) == (3, (0, "Accepted"))
 
+    async def test_a_stray_file_among_the_notes_keeps_no_record_out(self, team, capsys):
+        await set_proposer(team)
+        merge = await land(team, A)
+        stray = team.repo.write_object(
+            "tree", tree_bytes((0o100644, merge[:2].encode(), team.repo.write_object("blob", b"x")))
+        )
+        team.repo.git("update-ref", NOTES_REF.full, team.repo.git("commit-tree", stray, "-m", "stray").strip())
+        await team.notes.push_queued()
+        assert verify(team, capsys) == (0, "Accepted")
+
     async def test_the_manager_takes_no_approval_from_a_note_of_its_own_key(self, team, capsys):
         await set_proposer(team)
         head = team.commit({A: config_map("a")}, by=AUTHOR)
@@ -150,10 +161,17 @@ class TestNotes(TeamFixture):
 
         obj = await team.client.get(SOURCE)
         source = parse_git_source(obj)
+        accepted_entry = {"head": head, "forge": "github", "number": 9, "readAt": MOMENT}
         emergency = Emergency(merge, head, "a" * 40, AUTHOR, "down", NOW)
         accepted = replace(restore.parse_acceptance(source.status), reviews=(), emergencies=(emergency,))
-        team.notes.request(obj, source, NotesState(), accepted)
-        await team.notes.push_queued()
+        other = {**accepted_entry, "merge": head}
+        state = NotesState()
+        for is_away, waiting in ((True, {merge}), (False, set())):
+            team.http.is_away = is_away
+            team.clock.ahead_s += 60
+            team.notes.request(obj, source, state, replace(accepted, reviews=(other,)))
+            await team.notes.push_queued()
+            assert (set(state.waiting), len(read_records(team.repo, head))) == (waiting, 1)
 
         (record,) = read_records(team.repo, merge)
         assert (record["number"], record["head"], record["reviewers"]) == (1, head, [])

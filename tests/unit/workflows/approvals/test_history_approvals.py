@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.cli.commands import history as history_command
 from gitops_ctl.cli.history_approvals import parse_day
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.repository.remote.fetch import NOTES_REF
 from gitops_ctl.trust.verify.approval import format_approval_message
 from gitops_ctl.web.device_history import read_approvals
 from gitops_ctl.workflows.approvals.writes import CommitApproval
@@ -174,3 +175,28 @@ def test_a_weekday_is_the_last_one_before_today(text, day):
 def test_a_day_needs_a_device_and_a_date_of_the_past(options, capsys):
     assert run(["history", *options]) != 0
     assert "--on" in capsys.readouterr().err
+
+
+def test_below_a_new_root_the_approvers_are_unknown(project):
+    first, old, root = project.repo.head(), project.merge(), project.merge()
+    source = with_status(a_source(trust={"root": {"commit": root}}), accepted={"revision": project.merge()})
+    approvals = read_approvals([project.repo.path], source, {first, old, root})
+    assert [approvals[commit].approvers for commit in (first, old, root)] == [(), None, None]
+
+
+def test_rewritten_notes_do_not_replace_those_of_the_clone(project, write, history, tmp_path):
+    kept, later = project.merge(), project.merge()
+    project.record(kept, "bob")
+    clone = tmp_path / "clone"
+    project.repo.git("clone", "--quiet", str(project.repo.path), str(clone))
+    project.repo.git("-C", str(clone), "fetch", "origin", f"{NOTES_REF.full}:{NOTES_REF.full}")
+    project.repo.git("update-ref", "-d", NOTES_REF.full)
+    project.record(later, "bob")
+    write(1, kept)
+    write(2, later)
+
+    changes = history("sw1", "--on", "2026-03-02", "-o", "json", directory=clone, code=2)
+    assert ([change["approval"]["approvers"] for change in changes], "rewritten" in history.err) == (
+        [None, ["bob"]],
+        True,
+    )

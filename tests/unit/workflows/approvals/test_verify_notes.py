@@ -132,3 +132,25 @@ def test_no_note_of_a_revoked_key_counts_whatever_its_date(project, verify):
 
     assert verify("--accept-notes") == WAITS
     assert [item["commit"] for item in verify.result["commits"] if item["verdict"] != "Accepted"] == [first]
+
+
+@pytest.mark.ci
+def test_records_that_disagree_or_give_an_account_another_name_do_not_count(project, verify):
+    merge = project.merge()
+    entry = project.build_entry(merge, "bob")
+    renamed = {**entry, "reviewers": [{**entry["reviewers"][0], "person": "adm"}]}
+    for text in (sign_as("robot", renamed), sign_as("robot", {**entry, "number": 8}) + sign_as("robot", entry)):
+        project.put_note(merge, text)
+        assert verify("--accept-notes") == WAITS
+
+
+@pytest.mark.ci
+def test_a_merge_that_a_recovery_skips_is_settled_by_the_note_of_a_later_merge(project, verify):
+    base = project.repo.head()
+    project.merge()
+    recovery = revert(project.repo, base, signer=usual_team()["ann"])
+    assert verify("--accept-notes") == WAITS
+    assert (f"{recovery[:12]}.." in verify.err, "git fetch" in verify.err) == (True, False)
+
+    project.record(project.merge(), "bob")
+    assert (verify(), verify("--accept-notes")) == (WAITS, (0, "Accepted"))
