@@ -181,7 +181,8 @@ class EmergencyRule:
 
     def _require_in_time(self, change: str) -> None:
         """Require the 72 hours by the dates, which all judges share, and by the first-seen times, which nobody can set."""
-        scope, tip = self.scope, self.step.tip
+        scope = self.scope
+        tip = self.step.tip
         is_draft = tip in scope.drafts
         period = PERIOD - _DRAFT_MARGIN if is_draft else PERIOD
         date = scope.now if is_draft else self.store.commit(tip).committer_time

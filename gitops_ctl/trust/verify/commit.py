@@ -41,9 +41,8 @@ from gitops_ctl.trust.verify.authorize import Authors, PolicyView, authorize_cha
 from gitops_ctl.trust.verify.branch_update import authorize_merge_or_update
 from gitops_ctl.trust.verify.consent import ConsentContext, Introduction, find_consenting_people, is_uninterrupted
 from gitops_ctl.trust.verify.forge_merge import (
-    build_pending_reviews_error,
-    build_too_few_reviews_error,
     build_unclean_merge_error,
+    require_reviewed,
 )
 from gitops_ctl.trust.verify.merge_changes import list_merge_changes
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
@@ -350,7 +349,7 @@ class CommitVerifier:
     def _authorize_changes(
         self, raw: RawCommit, *, principal: Principal, changes: Collection[ClassifiedChange], step: MainlineStep
     ) -> tuple[RuleDecision, ...]:
-        views = self._require_reviewed(raw, principal=principal, changes=changes)
+        views = require_reviewed(raw.id, principal=principal, changes=changes, scope=self.scope)
         history = _CommitHistory(self, raw, principal=principal, step=step)
         main_policy = self.policies.get(step.first_parent)
 
@@ -386,21 +385,6 @@ class CommitVerifier:
         history = _CommitHistory(self, raw, principal=principal, step=step)
         for change in changes:
             authorize_change(change, view=view, history=history, commit=raw.id)
-
-    def _require_reviewed(
-        self, raw: RawCommit, *, principal: Principal, changes: Collection[ClassifiedChange]
-    ) -> tuple[PolicyView, ...]:
-        """Return `principal.views`. Raise CommitRefused if they rest on forge reviews that are unread or too few."""
-        reviewed = [view for view in principal.views if view.by_reviews]
-        merge = principal.effective_commit
-        evidence = self.scope.get_inspected(merge) if principal.is_adopted else self.scope.reviews.get(merge)
-
-        if reviewed and evidence is None:
-            raise build_pending_reviews_error(reviewed, changes=changes, commit=raw.id, merge=merge)
-        for view in reviewed:
-            if len(view.persons) < view.required_reviews:
-                raise build_too_few_reviews_error(view, evidence=evidence, commit=raw.id)
-        return principal.views
 
     def _require_proposer_paths(
         self, raw: RawCommit, *, step: MainlineStep, changes: Iterable[ClassifiedChange]

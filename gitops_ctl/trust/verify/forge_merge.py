@@ -16,10 +16,27 @@ from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails
 from gitops_ctl.trust.verify.authorize import FORGE_GATED_VERBS, PolicyView, is_allowed_in_forge_merge
 from gitops_ctl.trust.verify.reviews import ReviewEvidence, describe_uncounted_reviews
+from gitops_ctl.trust.verify.scope import Principal, VerificationScope
 
 _MAX_SHOWN = 5
 _RENAME_PATHS = 200
 """Maximum number of differing paths to search for a rename, which only improves a message."""
+
+
+def require_reviewed(
+    commit: str, *, principal: Principal, changes: Collection[ClassifiedChange], scope: VerificationScope
+) -> tuple[PolicyView, ...]:
+    """Return `principal.views`. Raise CommitRefused if they rest on forge reviews that are unread or too few."""
+    reviewed = [view for view in principal.views if view.by_reviews]
+    merge = principal.effective_commit
+    evidence = scope.get_inspected(merge) if principal.is_adopted else scope.reviews.get(merge)
+
+    if reviewed and evidence is None:
+        raise build_pending_reviews_error(reviewed, changes=changes, commit=commit, merge=merge)
+    for view in reviewed:
+        if len(view.persons) < view.required_reviews:
+            raise build_too_few_reviews_error(view, evidence=evidence, commit=commit)
+    return principal.views
 
 
 def build_pending_reviews_error(

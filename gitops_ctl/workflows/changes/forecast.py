@@ -315,7 +315,6 @@ def forecast_waves(
         return None
     store = files.store
     now = SystemClock().wall()
-    devices = _index_devices(changed.devices_after, "")
     syncs = {
         NamespacedName(document.id.namespace, document.id.name): document.tree
         for file in changed.files
@@ -327,6 +326,56 @@ def forecast_waves(
     for item in judged:
         outages |= {NamespacedName(item.namespace, name): GrantReason.CONSENT_REQUIRED for name in item.held_devices}
 
+    writes, owned, closed = _draft_writes(files, changed, enforced, diffs, view, limits=limits, order=order)
+    changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
+    paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
+    unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
+    stages = describe_stages(writes, outages, unenforced=unenforced, now=now)
+    if not changes and not paused and not stages:
+        return None
+
+    # Ask what waits now, and what still does once the windows are open.
+    waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
+    opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
+    blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits
+    dependent = find_dependent(
+        {key: apply_draft(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()},
+        owned,
+        paths=[file.path for file in changed.files],
+        closed={key for key in view.syncs if limits.closed.get(key)},
+        waits=waits,
+    )
+    stopped = {device: ErrorCode.DEPENDENCY_NOT_READY.reason for device, item in dependent.items() if item.is_certain}
+    waits = stopped | waits
+    blocked = stopped | blocked
+    paused = {device: item.message for device, item in dependent.items()} | paused
+
+    due = [change for change in changes if change.device not in waits]
+    first = due or [change for change in changes if change.device not in blocked]
+    forecast = WaveForecast(first, waits, blocked, closed, paused, stages, list(list_unwritable_groups(writes, now)))
+    if view.fleet is None or len(forecast.changes) <= 1:
+        return forecast
+
+    fleet = _apply_draft(view.fleet, syncs, _index_devices(changed.devices_after, ""))
+    waves = fleet.forecast(forecast.changes)
+    seconds = {item.device: _estimate_write_s(item.change, item.write) for item in writes if item.change}
+    total_s = sum(max(seconds[device] for device in wave) for wave in waves)
+    return replace(forecast, fleet=fleet, waves=waves, total_s=total_s)
+
+
+def _draft_writes(
+    files: NetworkFiles,
+    changed: ChangedSpecs,
+    enforced: Mapping[NamespacedName, DeclaredSpec],
+    diffs: Sequence[DeviceDiff],
+    view: ClusterView,
+    *,
+    limits: SyncLimits,
+    order: Mapping[NamespacedName, WriteWait],
+) -> tuple[list[DraftWrite], list[tuple[NamespacedName, DraftWrite]], dict[NamespacedName, str]]:
+    """Return the writes of a commit, the enforced ones with their Sync, and why the window of a device is closed."""
+    store = files.store
+    devices = _index_devices(changed.devices_after, "")
     writes = []
     closed = {}
     owned = []
@@ -359,40 +408,7 @@ def forecast_waves(
             owned.append((sync, drafted))
         if drafted.change and not drafted.has_window_consent and opening:
             closed[device] = opening
-    changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
-    paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
-    unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
-    stages = describe_stages(writes, outages, unenforced=unenforced, now=now)
-    if not changes and not paused and not stages:
-        return None
-
-    # Ask what waits now, and what still does once the windows are open.
-    waits = plan_waits(writes, outages, unenforced=unenforced, now=now)
-    opened = [item if item.window.hold_reason else replace(item, window=WriteWindow()) for item in writes]
-    blocked = plan_waits(opened, outages, unenforced=unenforced, now=now) if closed else waits
-    dependent = find_dependent(
-        {key: apply_draft(sync, _find_drafted(syncs, key)) for key, sync in view.syncs.items()},
-        owned,
-        paths=[file.path for file in changed.files],
-        closed={key for key in view.syncs if limits.closed.get(key)},
-        waits=waits,
-    )
-    stopped = {device: ErrorCode.DEPENDENCY_NOT_READY.reason for device, item in dependent.items() if item.is_certain}
-    waits = stopped | waits
-    blocked = stopped | blocked
-    paused = {device: item.message for device, item in dependent.items()} | paused
-
-    due = [change for change in changes if change.device not in waits]
-    first = due or [change for change in changes if change.device not in blocked]
-    forecast = WaveForecast(first, waits, blocked, closed, paused, stages, list(list_unwritable_groups(writes, now)))
-    if view.fleet is None or len(forecast.changes) <= 1:
-        return forecast
-
-    fleet = _apply_draft(view.fleet, syncs, devices)
-    waves = fleet.forecast(forecast.changes)
-    seconds = {item.device: _estimate_write_s(item.change, item.write) for item in writes if item.change}
-    total_s = sum(max(seconds[device] for device in wave) for wave in waves)
-    return replace(forecast, fleet=fleet, waves=waves, total_s=total_s)
+    return writes, owned, closed
 
 
 def _list_writes(

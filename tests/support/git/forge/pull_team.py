@@ -124,7 +124,9 @@ class PullTeam:
     def turn_completion_off(self) -> None:
         kubectl = SystemDirectory(self.kubeconfig.parent).state().kubectl
         patch = '{"spec": {"proposer": {"completePullRequests": false}}}'
-        self.lead.enter(f"{kubectl} --kubeconfig {self.kubeconfig} -n network patch gsrc/main --type merge -p '{patch}'")
+        self.lead.enter(
+            f"{kubectl} --kubeconfig {self.kubeconfig} -n network patch gsrc/main --type merge -p '{patch}'"
+        )
 
     def offer_methods(self, *methods: str) -> None:
         """Allow exactly these merge methods."""
