@@ -326,7 +326,9 @@ def forecast_waves(
     for item in judged:
         outages |= {NamespacedName(item.namespace, name): GrantReason.CONSENT_REQUIRED for name in item.held_devices}
 
-    writes, owned, closed = _draft_writes(files, changed, enforced, diffs, view, limits=limits, order=order)
+    devices = _index_devices(changed.devices_after, "")
+    planned = [(key, write, key in enforced) for key, write in _list_writes(changed, enforced, diffs, view, devices)]
+    writes, owned, closed = _draft_writes(files, changed, planned, view, limits=limits, order=order)
     changes = sorted((item.change for item in writes if item.change), key=lambda change: change.device)
     paused = {item.device: item.window.closed for item in writes if item.window.hold_reason}
     unenforced = {NamespacedName(spec.namespace, spec.name) for spec in changed.after} - enforced.keys()
@@ -356,7 +358,7 @@ def forecast_waves(
     if view.fleet is None or len(forecast.changes) <= 1:
         return forecast
 
-    fleet = _apply_draft(view.fleet, syncs, _index_devices(changed.devices_after, ""))
+    fleet = _apply_draft(view.fleet, syncs, devices)
     waves = fleet.forecast(forecast.changes)
     seconds = {item.device: _estimate_write_s(item.change, item.write) for item in writes if item.change}
     total_s = sum(max(seconds[device] for device in wave) for wave in waves)
@@ -366,25 +368,27 @@ def forecast_waves(
 def _draft_writes(
     files: NetworkFiles,
     changed: ChangedSpecs,
-    enforced: Mapping[NamespacedName, DeclaredSpec],
-    diffs: Sequence[DeviceDiff],
+    planned: Iterable[tuple[NamespacedName, PlannedWrite, bool]],
     view: ClusterView,
     *,
     limits: SyncLimits,
     order: Mapping[NamespacedName, WriteWait],
 ) -> tuple[list[DraftWrite], list[tuple[NamespacedName, DraftWrite]], dict[NamespacedName, str]]:
-    """Return the writes of a commit, the enforced ones with their Sync, and why the window of a device is closed."""
+    """Return the writes of a commit, the enforced ones with their Sync, and why the window of a device is closed.
+
+    `planned` has each configuration, its write, and whether the commit enforces it.
+    """
     store = files.store
     devices = _index_devices(changed.devices_after, "")
     writes = []
     closed = {}
     owned = []
     edits = Counter(spec.device for spec in changed.after)
-    for key, write in _list_writes(changed, enforced, diffs, view, devices):
+    for key, write, is_enforced in planned:
         device = NamespacedName(key.namespace, write.new.device)
         live_device = view.devices.get(key, EMPTY)
         sync = get_owning_sync(write.config) or get_owning_sync(live_device)  # a new one gets that of its device
-        is_kept = key not in enforced or write.new.id in changed.kept
+        is_kept = not is_enforced or write.new.id in changed.kept
         version = _find_version(store, changed, write.new) if limits.stages.get(sync) else None
         labelled = _apply_labels(live_device, files.find_device(version, tree=changed.tree) if version else None)
         drafted = DraftWrite(
@@ -404,7 +408,7 @@ def _draft_writes(
             drafted = replace(drafted, window=window, is_return=True, emergency=emergency)
             opening = emergency.select_window(window._replace(hold_reason="")).closed
         writes.append(drafted)
-        if sync and key in enforced:
+        if sync and is_enforced:
             owned.append((sync, drafted))
         if drafted.change and not drafted.has_window_consent and opening:
             closed[device] = opening
