@@ -122,7 +122,7 @@ class ClusterCni(Model):
     )
     """kube-proxy image, used if the machine configuration names none. `{version}` is the Kubernetes version."""
     denied_versions: Annotated[tuple[DeniedVersion, ...], Field(max_length=64)] = ()
-    """Component versions that stop a migration to `replaced`. They never stop the way back."""
+    """Component versions that a cluster without kube-proxy must not run. They never stop the way back."""
     ignored_features: Annotated[
         tuple[Annotated[str, Field(min_length=1, max_length=128)], ...], Field(max_length=32)
     ] = ()

@@ -63,5 +63,5 @@ def _list_questions(
 ) -> Iterator[tuple[ConfigState, EmergencyQuestion]]:
     for config in fleet.configs:
         declared = fleet.declarations.get(config.key)
-        if declared is not None and declared.source == source and declared.commit in emergencies:
-            yield config, build_question(emergencies[declared.commit], get_version(config, declared), config)
+        if declared is not None and declared.source == source and (emergency := emergencies.get(declared.commit or "")):
+            yield config, build_question(emergency, get_version(config, declared), config)

@@ -184,8 +184,8 @@ class NoteWriter:
             reading = await self._deps.reviews(source)(get_str(entry, "merge"))
         except NotFound, BlockedError:  # a retry would not help
             return None
-        found = {"forge": reading.forge, "number": reading.evidence.number, "readAt": to_rfc3339(reading.read_at)}
-        return {**entry, **found, "reviewers": []}
+        read_at = to_rfc3339(reading.read_at)
+        return {**entry, "forge": reading.forge, "number": reading.evidence.number, "readAt": read_at, "reviewers": []}
 
     async def _fetch_notes(self, remote: FetchRequest) -> str | None:
         """Fetch the newest commit of the notes, and return it; None if the server has no notes."""

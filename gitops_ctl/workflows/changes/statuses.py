@@ -44,7 +44,7 @@ class SyncLimits:
 
     def __init__(self, syncs: Mapping[NamespacedName, JsonObject], now: datetime) -> None:
         self._now = now
-        self._syncs: Mapping[NamespacedName | None, JsonObject] = {**syncs}
+        self._syncs: Mapping[NamespacedName | None, JsonObject] = dict(syncs.items())
         self.holds = {key: SyncHolds.from_sync(sync) for key, sync in syncs.items()}
         self.closed: dict[NamespacedName | None, str] = {
             key: evaluate_windows(get_objects(sync, "spec", "windows"), now=now).closed for key, sync in syncs.items()

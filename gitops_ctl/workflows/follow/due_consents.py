@@ -68,7 +68,7 @@ def load_offer(
 
 def _find_file(store: ObjectStore, view: SourceView, name: ObjectId, cache: DocumentCache) -> str:
     """Return the file in which the source's Syncs find an object; empty unless there is exactly one."""
-    found = []
+    found: list[str] = []
     for path, mode, blob in walk_tree(store, store.links(view.tip).tree):
         if (
             not stat.S_ISREG(mode)
