@@ -298,7 +298,8 @@ spec:
                     pattern: ^[a-z0-9]([-A-Za-z0-9._:/@]|\{version\})*$
                     type: string
                   deniedVersions:
-                    description: Component versions that stop a migration to `replaced`. They never stop the way back.
+                    description: Component versions that a cluster without kube-proxy must not run. They never stop the way
+                      back.
                     items:
                       description: A version range with which kube-proxy must not be removed.
                       properties:
