@@ -160,7 +160,7 @@ def format_body(inputs: MessageInputs) -> str:
         (
             "**Next steps:** once the base branch has these values, the waiting object continues automatically. "
             "gitops-ctl never merges. If you close this pull request, the same change is not proposed again unless "
-            "you run `gitops-ctl proposal reopen`."
+            "you reopen it here."
         ),
     ]
     return truncate("\n".join(lines), limit=MAX_BODY)
