@@ -116,7 +116,8 @@ def test_a_web_edit_a_plain_commit_and_an_outage_with_its_consent_reach_the_swit
         terminal.environment["PATH"] = os.pathsep.join(
             item for item in folders if not Path(item, "gitops-ctl").exists()
         )
-        terminal.enter("command -v gitops-ctl || test -e .git/hooks/pre-commit", code=1)
+        terminal.enter("rm .git/hooks/pre-commit")
+        terminal.enter("command -v gitops-ctl", code=1)
 
         asyncio.run(add_vlan_in_browser(tmp_path / "browser", terminal.environment))
         wait_for_delivery(reader)

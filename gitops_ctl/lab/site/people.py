@@ -1,6 +1,7 @@
 """Gives the user of the practice site what a member of a team has: two logins at the forge, a checkout, a kubeconfig."""
 
 import hashlib
+import shlex
 from base64 import b64encode
 from pathlib import Path
 from typing import Final
@@ -11,6 +12,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from gitops_ctl.core.bounded_yaml import load_all
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.sandbox.interpreter import build_python_argv
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.lab.demo.cni.repository import CLUSTER
 from gitops_ctl.lab.demo.environment import DemoCluster
@@ -53,15 +55,20 @@ async def open_forge(repository: DemoForgeRepository, cluster: DemoCluster) -> S
 
 
 def configure_checkout(git: DemoCheckout, site: SiteDirectory, forge: SiteForge) -> None:
-    """Make plain Git sign and push as the network author."""
+    """Make plain Git sign and push as the network author, with the hook that resolves the switches' data."""
     git.login = GitLogin(NETWORK, forge.passwords[NETWORK])
     git.configure_author(NETWORK)
     git.run("branch", "--quiet", "--set-upstream-to=origin/main")
 
+    hook = git.checkout / ".git" / "hooks" / "pre-commit"
+    resolve = shlex.join(build_python_argv("gitops_ctl", "nac", "resolve", "--staged"))
+    write_private(hook, f"#!/bin/sh\nexec {resolve}\n".encode())
+    hook.chmod(0o700)
+
     # Most of these override what the user may have set for all repositories.
     settings = {
         "commit.gpgSign": "true",
-        "core.hooksPath": str(git.checkout / ".git" / "hooks"),
+        "core.hooksPath": str(hook.parent),
         "http.proxy": "",
         "log.showSignature": "false",
         "pull.rebase": "true",
