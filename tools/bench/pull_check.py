@@ -112,7 +112,9 @@ def _build_live_state(backups: Path) -> LiveState:
 
 
 def _time_check(request: PullCheckRequest) -> tuple[float, PullReport]:
+    # On a busy machine, the usual deadline would end a check that needs far less CPU.
+    sandbox = replace(build_pull_sandbox(SchedulingOptions()), deadline_s=900.0)
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    result = asyncio.run(build_pull_sandbox(SchedulingOptions()).check(request))
+    result = asyncio.run(sandbox.check(request))
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, result
