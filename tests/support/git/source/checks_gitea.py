@@ -205,7 +205,12 @@ class GiteaChecksHarness:
         places = SharedCaches(sources.informer, syncs, git, clones, revisions)
         check = CheckSandbox(PULL_CHECK_MODULE, deadline_s=60.0)
         tellings = ChecksController(
-            self.manager, places, events=events, check=check, http=http, options=ChecksOptions(intervals=QUICK)
+            self.manager,
+            places,
+            events=events,
+            check=check,
+            http=http,
+            options=ChecksOptions(intervals=QUICK, pusher=git),
         )
         self.rooms = (sources, tellings)
         self.running = [
