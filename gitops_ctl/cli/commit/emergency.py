@@ -1,4 +1,4 @@
-"""`gitops-ctl commit --emergency`: sign the revert in the working tree as one that needs no review."""
+"""`gitops-ctl commit --emergency REASON`: sign the revert in the working tree as one that needs no review."""
 
 from collections.abc import Mapping
 from dataclasses import replace

@@ -137,7 +137,7 @@ class GitlabAdapter(RestAdapter):
         return None if response is None else ForgeBranch(name, get_str(response.object, "commit", "id"))
 
     async def read_activity(self, branch: str) -> frozenset[ActivityMark]:
-        """Read the project's latest events (doc/api/events.md), which GitLab writes for each push, approval and merge.
+        """Read the project's latest events ("Events API"), which GitLab writes for each push, approval and merge.
 
         There is none for a revoked approval, or for a push to a fork: see app/services/event_create_service.rb.
         """
@@ -237,7 +237,7 @@ class GitlabAdapter(RestAdapter):
         return MergeState.from_pull(fresh, blocked=(blocker,) if blocker and fresh.state == "open" else ())
 
     async def read_signature_rule(self, branch: str) -> bool | None:
-        """The rule is for the whole project, and refuses the push (doc/api/project_push_rules.md)."""
+        """The rule is for the whole project, and refuses the push ("Project push rules API")."""
         try:
             response = await self._find("/push_rule")
         except ForbiddenOrMissing:
