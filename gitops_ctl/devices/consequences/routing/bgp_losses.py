@@ -10,7 +10,7 @@ from gitops_ctl.devices.consequences.routing.edges import list_outside_addresses
 from gitops_ctl.devices.consequences.routing.forwarding import RoutedNetwork
 from gitops_ctl.devices.consequences.routing.hops import Evidence
 from gitops_ctl.devices.consequences.routing.host_needs import HostNeeds
-from gitops_ctl.devices.consequences.routing.host_subnets import Finding
+from gitops_ctl.devices.consequences.routing.host_subnets import SubnetFinding
 from gitops_ctl.devices.consequences.routing.segments import Router
 from gitops_ctl.devices.consequences.routing.summary import format_address
 from gitops_ctl.devices.consequences.routing.verdicts import Loss
@@ -69,7 +69,7 @@ def _collect_connected(sessions: Sequence[Session], *, has_provider: bool) -> Se
     return found
 
 
-def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differences) -> Finding | None:
+def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differences) -> SubnetFinding | None:
     """Return the loss of hosts whose addresses were announced to a router that is not managed, and no longer are.
 
     Where a session ends, another AS may stand in. Otherwise each AS is taken to be a way out of its own.
@@ -104,7 +104,7 @@ def judge_announcements(before: HostNeeds, after: HostNeeds, differences: Differ
                 belief.doubt or "only another AS still gets their subnet",
                 remedy=_SETTLE_ANNOUNCEMENT,
             )
-        return Finding(Effect.ROUTE_OUT_LOST, loss, f"AS {weakened[0]}")
+        return SubnetFinding(Effect.ROUTE_OUT_LOST, loss, f"AS {weakened[0]}")
     return None
 
 

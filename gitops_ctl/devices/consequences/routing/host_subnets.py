@@ -35,7 +35,7 @@ NEED_NAMES: Final = {
 _SETTLE_HOSTS: Final = "check which gateway they use, and consent"
 
 
-class Finding(NamedTuple):
+class SubnetFinding(NamedTuple):
     """What the hosts of one subnet lose. `detail` is as in `Consequence`."""
 
     effect: Effect
@@ -87,7 +87,7 @@ class HostSubnets:
             first = next((item for item in self._old if item.segment == earlier), None)
         return [item for item in (first, *segments.find_peers(first)) if item in self._old] if first else []
 
-    def name_hosts(self, subnet: HostSubnet, finding: Finding) -> Iterator[Consequence]:
+    def name_hosts(self, subnet: HostSubnet, finding: SubnetFinding) -> Iterator[Consequence]:
         """Yield a finding for the known ports, or else for the subnet. A switch that is cut off has its outage already."""
         found = _build_consequence(subnet.after, finding, subnet.doubt)
         ports = self._find_ports(subnet.after)
@@ -114,7 +114,7 @@ class HostSubnets:
                 if finding and self._is_in_use(hosts):
                     yield _build_consequence(hosts, finding, _doubt_hosts([self._old[item] for item in gateways]))
 
-    def _judge_gateway(self, hosts: HostNeeds, *, is_primary: bool) -> Finding | None:
+    def _judge_gateway(self, hosts: HostNeeds, *, is_primary: bool) -> SubnetFinding | None:
         old = [self._old[item] for item in hosts.gateways]
         used = [ip for item in old for ip in item.addresses if hosts.subnet.has(parse_address(ip))]
         shared = [ip for item in old for ip in item.interface.virtual if ip in used]
@@ -130,14 +130,14 @@ class HostSubnets:
                 filter(None, (explain_loss(self._change, item._replace(addresses=addresses)) for item in old))
             )
             detail = f"{addresses[0]} on {old[0].device}"
-            return Finding(Effect.GATEWAY_LOST, Loss(Level.OUTAGE, causes), detail) if causes else None
+            return SubnetFinding(Effect.GATEWAY_LOST, Loss(Level.OUTAGE, causes), detail) if causes else None
 
         new = [self._new[item] for item in kept if item in self._new]
         if is_primary and new and any(item.serves_dhcp for item in old) and not any(item.serves_dhcp for item in new):
             causes = tuple(
                 Cause(Fault.DHCP_NOT_SERVED, item.device, item.interface.name, item.interface.pointer) for item in new
             )
-            return Finding(Effect.DHCP_LOST, Loss(Level.OUTAGE, causes))
+            return SubnetFinding(Effect.DHCP_LOST, Loss(Level.OUTAGE, causes))
         return None
 
     def _find_ports(self, hosts: HostNeeds) -> dict[str, tuple[str, ...]]:
@@ -278,7 +278,7 @@ def _list_switches(state: RoutedNetwork, segment: Segment) -> Iterator[str]:
     return (node for node in state.segments.list_nodes(segment) if node in state.network.switches)
 
 
-def _build_consequence(hosts: HostNeeds, finding: Finding, doubt: str) -> Consequence:
+def _build_consequence(hosts: HostNeeds, finding: SubnetFinding, doubt: str) -> Consequence:
     effect, loss, detail = finding
     if doubt and loss.level is Level.OUTAGE:
         loss = loss._replace(level=Level.UNKNOWN, doubt=doubt, remedy=_SETTLE_HOSTS)

@@ -11,7 +11,7 @@ from gitops_ctl.devices.consequences.model import Effect, Fault
 from gitops_ctl.devices.consequences.routing.delivery import Drop, Outcome
 from gitops_ctl.devices.consequences.routing.differences import Differences
 from gitops_ctl.devices.consequences.routing.host_needs import HostNeeds
-from gitops_ctl.devices.consequences.routing.host_subnets import Finding, HostSubnet
+from gitops_ctl.devices.consequences.routing.host_subnets import HostSubnet, SubnetFinding
 from gitops_ctl.devices.consequences.routing.scope import ListEdit, Scope
 from gitops_ctl.devices.consequences.routing.segments import Router
 from gitops_ctl.devices.consequences.routing.summary import Prefix
@@ -22,7 +22,7 @@ _SEGMENTS: Final = tuple(build_packets(protocol=TCP, is_established=state) for s
 
 def list_parted_subnets(
     subnets: Sequence[HostSubnet], differences: Differences, scope: Scope
-) -> Iterator[tuple[HostSubnet, Finding]]:
+) -> Iterator[tuple[HostSubnet, SubnetFinding]]:
     """Yield each subnet that loses another. One that is cut off from many is named in the place of those."""
     partners: dict[int, set[int]] = defaultdict(set)
     filtered = (pair for edit in scope.list_edits for pair in _list_filtered_pairs(subnets, edit))
@@ -37,7 +37,7 @@ def list_parted_subnets(
         for other in (subnets[item] for item in sorted(partners[index] - named)):
             if loss := _judge_pair(own, other, differences) or _judge_pair(other, own, differences):
                 named.add(index)
-                yield own, Finding(Effect.SUBNETS_LOST, loss, str(other.after.subnet))
+                yield own, SubnetFinding(Effect.SUBNETS_LOST, loss, str(other.after.subnet))
                 break
 
 

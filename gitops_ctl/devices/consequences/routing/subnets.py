@@ -12,7 +12,7 @@ from gitops_ctl.devices.consequences.routing.edges import judge_edges
 from gitops_ctl.devices.consequences.routing.forwarding import Target
 from gitops_ctl.devices.consequences.routing.hops import PathEnd
 from gitops_ctl.devices.consequences.routing.host_needs import WAY_OUT, HostNeeds, Servers
-from gitops_ctl.devices.consequences.routing.host_subnets import Finding, HostSubnets
+from gitops_ctl.devices.consequences.routing.host_subnets import HostSubnets, SubnetFinding
 from gitops_ctl.devices.consequences.routing.lists import advise_answers, advise_last_entry
 from gitops_ctl.devices.consequences.routing.scope import Scope
 from gitops_ctl.devices.consequences.routing.subnet_pairs import list_parted_subnets
@@ -42,7 +42,7 @@ def list_host_losses(subnets: HostSubnets, differences: Differences, scope: Scop
         yield from subnets.name_hosts(subnet, finding)
 
 
-def _select_worst(found: Sequence[Finding]) -> list[Finding]:
+def _select_worst(found: Sequence[SubnetFinding]) -> list[SubnetFinding]:
     """Return all that needs a consent, or else one lesser finding, since the needs of a subnet mostly fail together."""
     held = [item for item in found if item.loss.needs_consent]
     lesser = [item._replace(loss=item.loss._replace(remedy="")) for item in found]
@@ -59,7 +59,7 @@ class _SubnetJudge:
         self._differences = differences
         self._gateways = {item.device for item in after.gateways}
 
-    def list_findings(self) -> list[Finding]:
+    def list_findings(self) -> list[SubnetFinding]:
         """Yield what is lost behind all gateways, or else behind the one that is meant to be active."""
         found = [] if self._scope.spares(self._before, self._after) else list(self._list_losses())
         is_held = any(item.loss.needs_consent and item.effect in _LEAVING for item in found)
@@ -69,12 +69,12 @@ class _SubnetJudge:
             return found
         return self._judge_preferred(has_findings=bool(found)) or found
 
-    def _judge_edges(self) -> Finding | None:
+    def _judge_edges(self) -> SubnetFinding | None:
         if loss := judge_edges(self._before, self._after):
-            return Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
+            return SubnetFinding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out())
         return judge_announcements(self._before, self._after, self._differences)
 
-    def _judge_preferred(self, *, has_findings: bool) -> list[Finding]:
+    def _judge_preferred(self, *, has_findings: bool) -> list[SubnetFinding]:
         """Judge the gateway with the highest priority alone. It stays active although it lacks a route or a permit."""
         after = self._after.select_preferred()
         if after is self._after or not self._before.gateways:
@@ -96,7 +96,7 @@ class _SubnetJudge:
             if item.loss.needs_consent and item.effect is not Effect.DHCP_LOST
         ]
 
-    def _list_losses(self) -> Iterator[Finding]:
+    def _list_losses(self) -> Iterator[SubnetFinding]:
         """Yield what is lost. The loss of all traffic includes the way out and DNS."""
         scope = self._scope
         is_concerned = scope.concerns(self._after.subnet)
@@ -107,7 +107,7 @@ class _SubnetJudge:
         if traffic is None and (concerns_way_out or not self._after.may_leave):
             traffic = self._judge_isolation()
         if traffic:
-            yield Finding(Effect.TRAFFIC_LOST, traffic)
+            yield SubnetFinding(Effect.TRAFFIC_LOST, traffic)
 
         has_traffic = traffic is None or traffic.level is not Level.OUTAGE
         way_out = self._judge_way_out() if has_traffic and concerns_way_out else None
@@ -118,9 +118,9 @@ class _SubnetJudge:
         if not concerns_servers:
             return
         if has_traffic and (loss := self._judge(Need(self._after.follow_dns(), self._before.follow_dns))):
-            yield Finding(Effect.DNS_LOST, loss)
+            yield SubnetFinding(Effect.DNS_LOST, loss)
         if loss := self._judge(Need(self._after.follow_dhcp(), self._before.follow_dhcp)):
-            yield Finding(Effect.DHCP_LOST, loss)
+            yield SubnetFinding(Effect.DHCP_LOST, loss)
 
     def _judge(self, need: Need) -> Loss | None:
         return judge_need(need._replace(gateways=self._gateways), self._differences)
@@ -174,13 +174,13 @@ class _SubnetJudge:
             return {WAY_OUT: default}
         return {item: self._after.follow_way_out(item) for item in self._old_ways_out}
 
-    def _judge_way_out(self) -> Finding | None:
+    def _judge_way_out(self) -> SubnetFinding | None:
         loss = self._judge_routes_out()
         # Where only routes change and that is held, a list on a guessed path is no cause.
         is_explained = loss is not None and loss.needs_consent and not self._scope.list_edits
         if not is_explained and (loss is None or loss.level is not Level.OUTAGE):
             loss = self._judge_web() or loss
-        return Finding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out()) if loss else None
+        return SubnetFinding(Effect.ROUTE_OUT_LOST, loss, self._name_way_out()) if loss else None
 
     def _judge_web(self) -> Loss | None:
         """Judge hosts that lose the web to the implicit deny, or whose answers a list on the way drops.
@@ -202,7 +202,7 @@ class _SubnetJudge:
         causes = (advise_answers(item) if item in unanswered else advise_last_entry(item) for item in loss.causes)
         return loss._replace(causes=tuple(causes))
 
-    def _list_lost_exits(self) -> Iterator[Finding]:
+    def _list_lost_exits(self) -> Iterator[SubnetFinding]:
         """Yield each further way out that is lost, such as that to other sites. The default route may not replace it."""
         for target in self._scope.edited_exits:
             before = self._before.follow_way_out(target)
@@ -217,7 +217,7 @@ class _SubnetJudge:
                 doubt = f"only the default route is left for {format_address(target.address)}"
                 loss = Loss(Level.UNKNOWN, causes, doubt, remedy=_SETTLE_EXIT) if causes else None
             if loss and loss.needs_consent and not loss.is_aimed and before.is_possible:
-                yield Finding(Effect.ROUTE_OUT_LOST, loss, _name_exit(before))
+                yield SubnetFinding(Effect.ROUTE_OUT_LOST, loss, _name_exit(before))
 
     def _judge_routes_out(self) -> Loss | None:
         if not self._after.may_leave:
