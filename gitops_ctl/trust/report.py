@@ -27,6 +27,8 @@ def to_json(report: CommitReport) -> JsonObject:
             "judged": list(accepted.persons),
             "changes": [_change_to_json(decision) for decision in accepted.decisions],
         }
+        if emergency := accepted.emergency:
+            result["emergency"] = {"person": emergency.person, "reason": emergency.reason, "reverts": emergency.reverts}
     if report.refused is not None:
         details = report.refused.details
         result["refusal"] = {
@@ -63,6 +65,8 @@ def to_row(report: CommitReport) -> tuple[str, ...]:
     changes = [f"{decision.change.verb} {decision.change.path}".strip() for decision in accepted.decisions]
     rules = list(dict.fromkeys(decision.rule.split(" (")[0] for decision in accepted.decisions))
     rules += [f"recovery from {report.recovers[:12]}"] if report.recovers else []
+    if emergency := accepted.emergency:
+        rules.append(f'emergency revert of {emergency.reverts[:12]} without an approval: "{emergency.reason}"')
     return (label, report.verdict, who, _format_entries(changes) or "no change", ", ".join(rules))
 
 

@@ -1,5 +1,6 @@
 """One person may revert a change without a review, and each test of a limit tries to pass it."""
 
+import json
 import re
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -8,6 +9,7 @@ import pytest
 
 import gitops_ctl.devices.drivers
 from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTAGE
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.trust.chain import VerdictCache
@@ -347,3 +349,16 @@ def test_a_rule_that_could_have_no_effect_is_invalid(fields):
     with pytest.raises(Refused) as raised:
         load_policy(build_policy(on_call={**ON_CALL, **fields}).encode())
     assert raised.value.code is ErrorCode.POLICY_INVALID
+
+
+def test_verify_shows_the_emergency_and_its_reason(night, capsys):
+    change = night.land(BAD)
+    night.start_branch()
+    night.revert(change)
+    night.merge()
+    command = ["verify", f"{change}..main", "--commit-time", "-C", str(night.repo.path)]
+    run(command)
+    assert f'{change[:12]} without an approval: "the printers are down"' in capsys.readouterr().out
+    run([*command, "-o", "json"])
+    merge = json.loads(capsys.readouterr().out)["commits"][-1]
+    assert merge["emergency"] == {"person": "eve", "reason": "the printers are down", "reverts": change}
