@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Sequence
 from posixpath import basename
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.core.repository.objects import RawCommit
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
@@ -60,7 +61,7 @@ def build_pending_reviews_error(
             error = _check_gated_verb(change, view=view, commit=commit)
             if error is not None:
                 return error
-        requirements[f"{_describe_reviewers(view)} of {head or 'the head of its pull request'}"] = None
+        requirements[f"{_describe_approvals(view)} for {head or 'the head of its pull request'}"] = None
         requirements |= dict.fromkeys(_describe_rules(changes, policy=view.policy))
     subject = "the squash" if merge == commit else f"the forge merge {merge} that brings it in"
     return CommitRefused(
@@ -80,11 +81,11 @@ def build_too_few_reviews_error(view: PolicyView, *, evidence: ReviewEvidence | 
     pull = f"pull request {evidence.number}" if evidence and evidence.number else "the pull request"
     missing = view.required_reviews - len(view.persons)
     return CommitRefused(
-        f"{_describe_reviewers(view)} of {view.head} are required, but it has {len(view.persons)} "
+        f"commit {view.head} needs {_describe_approvals(view)}, but it has {len(view.persons)} "
         f"({', '.join(view.persons) or 'nobody'}){suffix}",
         code=ErrorCode.PATH_NOT_AUTHORISED,
         commit=commit,
-        hint=f"have {missing} more of them approve {pull} at exactly {view.head}, or merge on a "
+        hint=f"have {pluralize(missing, 'more reviewer')} approve {pull} at exactly {view.head}, or merge on a "
         "workstation with a signed commit",
         details=RejectionDetails(
             verb="merge",
@@ -146,9 +147,9 @@ def _check_gated_verb(change: ClassifiedChange, *, view: PolicyView, commit: str
     )
 
 
-def _describe_reviewers(view: PolicyView) -> str:
+def _describe_approvals(view: PolicyView) -> str:
     roles = view.policy.merges.reviewer_roles if view.policy.merges else ()
-    return f"{view.required_reviews} approving reviews by people" + (f" in {' or '.join(roles)}" if roles else "")
+    return pluralize(view.required_reviews, "approval") + (f" from the role {' or '.join(roles)}" if roles else "")
 
 
 def _describe_rules(changes: Collection[ClassifiedChange], *, policy: TrustPolicy) -> tuple[str, ...]:

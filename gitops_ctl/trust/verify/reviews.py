@@ -106,7 +106,7 @@ def _check_review(
 ) -> str:
     """Return why a review does not count, or an empty string."""
     if not review.approves:
-        return "approved before this head was pushed" if review.stale else "does not approve, or was dismissed"
+        return _explain_no_approval(review, head=evidence.head)
     if not review.head:
         return "the forge does not bind it to a head"
     if not review.head == head == evidence.head:
@@ -114,6 +114,15 @@ def _check_review(
     if review.objection:
         return review.objection
     return check_reviewer(person, inspection=evidence.inspection, policy=policy)
+
+
+def _explain_no_approval(review: Review, *, head: str) -> str:
+    if review.stale:
+        return "approved before the last push, so a new approval is due"
+    # A forge may dismiss each approval at a push, and then no longer says that it was one.
+    if review.head not in ("", head):
+        return f"reviewed the earlier commit {review.head[:12]}, so a new approval is due"
+    return "does not approve, or was dismissed"
 
 
 def check_reviewer(person: TrustedPerson | None, *, inspection: PullInspection | None, policy: TrustPolicy) -> str:

@@ -229,7 +229,7 @@ async def test_a_merge_of_the_forge_without_a_review_of_its_head_is_refused(
     authorization.reviews.approve(merge, head=head, by=[] if about == "nobody" else [AUTHOR], at=older)
     authorization.harness.poke()
     ready = await authorization.refused("PathNotAuthorised", commit=older, last=last)
-    assert f"1 approving reviews by people in author or approver of {head} are required" in ready["message"]
+    assert f"commit {head} needs 1 approval from the role author or approver" in ready["message"]
     assert about == "nobody" or f"{AUTHOR}: reviewed {older}" in ready["message"]
     assert await authorization.harness.config_map("new") is None
 

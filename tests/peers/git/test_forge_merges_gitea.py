@@ -75,7 +75,7 @@ async def test_X16_a_merge_of_proposed_changes_needs_a_review_of_exactly_its_hea
     assert merge != head
     lacking = refused(await forge.judge())
     assert (lacking.commit, lacking.reason) == (head, "PathNotAuthorised")
-    assert f"1 approving reviews by people of {head} are required, but it has 0 (nobody)" in lacking.message
+    assert f"commit {head} needs 1 approval, but it has 0 (nobody)" in lacking.message
     assert f"approve pull request {number} at exactly {head}" in lacking.hint
     forge.take_back()
     again = forge.open("robot")
@@ -94,7 +94,7 @@ async def test_an_approval_of_an_older_head_is_not_counted(forge: OnForge) -> No
     head = forge.commit({A: config_map("a", x="worse")}, by="robot", branch="robot")
     forge.merge(number)
     result = refused(await forge.judge())
-    assert f"of {head} are required, but it has 0" in result.message
+    assert f"commit {head} needs 1 approval, but it has 0" in result.message
     # Gitea itself calls it stale; either way it is not a review of what was merged.
     assert f"{AUTHOR}#{forge.gitea.account_id(AUTHOR)}: " in result.message
     assert old != head
@@ -254,9 +254,7 @@ async def test_offline_verify_says_what_the_reviews_would_have_to_satisfy(
     )
     reported: Any = json.loads(capsys.readouterr().out)
     assert reported["verdict"] == "NeedsForgeReviews"
-    assert (
-        f"needs forge reviews: 1 approving reviews by people of {head}" in reported["commits"][0]["refusal"]["message"]
-    )
+    assert f"needs forge reviews: 1 approval for {head}" in reported["commits"][0]["refusal"]["message"]
 
 
 async def test_a_proposal_merged_by_a_people_signed_merge_is_that_people(forge: OnForge, team: Team) -> None:

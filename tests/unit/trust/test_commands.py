@@ -281,7 +281,7 @@ def test_verify_never_calls_a_merge_that_needs_reviews_good_and_says_what_they_m
         merge,
         head,
     )
-    assert f"needs forge reviews: 2 approving reviews by people of {head}" in proposed["refusal"]["message"]
+    assert f"needs forge reviews: 2 approvals for {head}" in proposed["refusal"]["message"]
     assert f"edit {A}: 1 of the roles author (rule 4)" in proposed["refusal"]["message"]
     assert merged["verdict"] == "Accepted"
 

@@ -101,9 +101,14 @@ def test_a_review_of_an_older_head_does_not_count_and_both_heads_are_named(forge
     old = forge_merge.scenario.root.commit
     refused = forge_merge.refused(forge_merge.by("bob", head=old))
     assert refused.reason == "PathNotAuthorised"
-    assert f"1 approving reviews by people of {forge_merge.head} are required, but it has 0 (nobody)" in refused.message
+    assert f"commit {forge_merge.head} needs 1 approval, but it has 0 (nobody)" in refused.message
     assert f"bob#2: reviewed {old}" in refused.message
-    assert f"have 1 more of them approve pull request 7 at exactly {forge_merge.head}" in refused.hint
+    assert f"have 1 more reviewer approve pull request 7 at exactly {forge_merge.head}" in refused.hint
+
+
+def test_a_review_that_a_push_has_dismissed_asks_for_a_new_approval(forge_merge: ForgeMerge) -> None:
+    dismissed = forge_merge.by("bob", head=forge_merge.scenario.root.commit, approves=False)
+    assert "a new approval is due" in forge_merge.refused(dismissed).message
 
 
 def test_reviews_count_for_nothing_when_the_forge_merged_another_head_than_it_says(forge_merge: ForgeMerge) -> None:
@@ -135,7 +140,7 @@ def test_a_forge_that_binds_no_review_to_a_head_has_no_reviews_that_count(forge_
 def test_two_accounts_of_one_person_count_once(tmp_path: Path, team: Team) -> None:
     two = forged(tmp_path / "repo", team, need=2)
     refused = two.refused(two.by("bob"), two.by("bob-two", minutes=1))
-    assert "2 approving reviews" in refused.message
+    assert "needs 2 approvals" in refused.message
     assert "has 1 (bob)" in refused.message
     assert two.scenario.verify(reviews=two.evidence(two.by("bob"), two.by("cid", minutes=1))).accepted == two.merge
 
@@ -143,7 +148,7 @@ def test_two_accounts_of_one_person_count_once(tmp_path: Path, team: Team) -> No
 def test_only_people_in_the_roles_of_reviewers_count(tmp_path: Path, team: Team) -> None:
     roles = forged(tmp_path / "repo", team, reviewerRoles=["board"])
     refused = roles.refused(roles.by("ann"))
-    assert "by people in board" in refused.message
+    assert "from the role board" in refused.message
     assert "ann#1: ann is in none of board" in refused.message
     assert roles.scenario.verify(reviews=roles.evidence(roles.by("cid"))).accepted == roles.merge
 
@@ -176,7 +181,7 @@ def test_without_evidence_it_waits_and_says_what_the_reviews_would_have_to_satis
     assert refused is not None
     assert (verdict.verdict, verdict.pending) == ("NeedsForgeReviews", True)
     assert (refused.merge, refused.head) == (forge_merge.merge, forge_merge.head)
-    assert f"needs forge reviews: 1 approving reviews by people of {forge_merge.head}" in refused.message
+    assert f"needs forge reviews: 1 approval for {forge_merge.head}" in refused.message
     assert f"approve {FILE}: 1 of the roles approver (rule 7, not the author)" in refused.message
     assert (
         forge_merge.scenario.verify(reviews=forge_merge.evidence(forge_merge.by("bob"))).accepted == forge_merge.merge
