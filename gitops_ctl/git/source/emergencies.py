@@ -1,6 +1,6 @@
 """Keep a GitSource's record of emergencies, warn of those that nobody has ratified, and propose their ratification."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -11,7 +11,7 @@ from gitops_ctl.api.names import FIELD_MANAGER_STATUS
 from gitops_ctl.api.summary import EMERGENCY_UNRATIFIED, describe_emergency
 from gitops_ctl.core.conditions import Condition, format_list
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -72,26 +72,33 @@ def encode_emergency(emergency: Emergency) -> JsonObject:
     }
 
 
-def build_emergency_condition(emergencies: Sequence[Emergency]) -> Condition | None:
-    """Return the warning about the emergencies that nobody has ratified, or None if there is none."""
+def build_emergency_condition(emergencies: Sequence[Emergency], *, pulls: Mapping[str, str]) -> Condition | None:
+    """Return the warning about the emergencies that nobody has ratified, or None if there is none.
+
+    `pulls` names the open pull requests that ratify them, by commit.
+    """
     waiting = [item for item in reversed(emergencies) if not item.is_ratified]
     if not waiting:
         return None
     causes = format_list([describe_emergency(encode_emergency(item)) for item in waiting], limit=2)
-    way = f"a second person must merge its pull request, or add the file {get_ratification_path(waiting[0].commit)}"
+    newest = waiting[0].commit
+    pull = pulls.get(newest, f"the pull request of the Proposal {_get_proposal_name(newest)}")
+    way = f"a second person must merge {pull}, or add the file {get_ratification_path(newest)}"
     return Condition(EMERGENCY_UNRATIFIED, "True", EMERGENCY_UNRATIFIED, f"{causes}; to ratify it, {way}")
 
 
 async def propose_ratifications(
     client: KubeClient, source: git_source.GitSource, emergencies: Sequence[Emergency], *, withdrawn: set[str]
-) -> None:
+) -> dict[str, str]:
     """Keep a Proposal for each emergency until it is ratified. `withdrawn` remembers those that need no further call.
 
-    A GitopsError is logged, not raised: no commit waits for this, and the next poll tries again.
+    Return the number and link of each open pull request, by commit. A GitopsError is logged, not raised: no commit
+    waits for this, and the next poll tries again.
     """
+    pulls: dict[str, str] = {}
     due = [item for item in emergencies if not (item.is_ratified and item.commit in withdrawn)]
     if source.spec.proposer is None or not due:
-        return
+        return pulls
 
     try:
         listed = await client.list_all(PROPOSAL.path(source.metadata.namespace))  # the manager may not `get` one
@@ -108,8 +115,16 @@ async def propose_ratifications(
                 withdrawn.discard(emergency.commit)
                 if stored is None:
                     await client.apply(path, build_proposal(desired), manager=FIELD_MANAGER_STATUS, force=True)
+                elif get_str(stored, "status", "phase") == "Open":
+                    number = get_int(stored, "status", "number")
+                    pulls[emergency.commit] = f"pull request {number} ({get_str(stored, 'status', 'url')})"
     except GitopsError as error:
         log.warning("ratification not proposed", code=error.code.label)
+    return pulls
+
+
+def _get_proposal_name(commit: str) -> str:
+    return f"{_PURPOSE}-{commit[:12]}"
 
 
 def _build_proposal(source: git_source.GitSource, emergency: Emergency) -> DesiredProposal:
@@ -117,7 +132,7 @@ def _build_proposal(source: git_source.GitSource, emergency: Emergency) -> Desir
     metadata = source.metadata
     return DesiredProposal(
         namespace=metadata.namespace,
-        name=f"{_PURPOSE}-{short}",
+        name=_get_proposal_name(emergency.commit),
         source=metadata.name,
         subject={
             "apiVersion": source.api_version,

@@ -1,5 +1,6 @@
 """Immutable values that describe the state of a GitSource."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum
@@ -110,6 +111,7 @@ class GitSourceSnapshot:
         resolved_files: whether the accepted revision's generated Network as Code files are stale; None if it has none.
         stale_configs: the device configurations among those files, if this manager has checked them.
         expiring_keys: names the keys of its trust policy that expire soon; None if none does.
+        ratifying_pulls: the number and link of the pull request that ratifies an emergency, by commit; not stored.
     """
 
     trusted: bool
@@ -130,4 +132,5 @@ class GitSourceSnapshot:
     resolved_files: Condition | None = None
     stale_configs: tuple[str, ...] = ()
     expiring_keys: Condition | None = None
+    ratifying_pulls: Mapping[str, str] = field(default_factory=dict)
     restored: RestoreRecord | None = None

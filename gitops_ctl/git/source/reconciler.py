@@ -252,6 +252,7 @@ class GitSourceReconciler:
         result = self._add_staleness(context, result)
         result = self._add_outdated_files(context, result)
         result = self._add_expiring_keys(context, result)
+        result = replace(result, snapshot=replace(result.snapshot, ratifying_pulls=state.ratifying_pulls))
 
         # Store the verdict before it has any effect, so that a restarted manager knows it.
         await self._write_status(context.obj, source=source, snapshot=result.snapshot, state=state)
@@ -266,8 +267,9 @@ class GitSourceReconciler:
         state.has_unstored_reviews = False
         self._publish_or_withdraw_revision(context, result)
         if accepted := result.snapshot.accepted:
-            withdrawn = state.withdrawn_ratifications
-            await propose_ratifications(self._deps.client, source, accepted.emergencies, withdrawn=withdrawn)
+            state.ratifying_pulls = await propose_ratifications(
+                self._deps.client, source, accepted.emergencies, withdrawn=state.withdrawn_ratifications
+            )
         if result.snapshot.accepted is not None and result.snapshot.effects_allowed:
             self.notes.request(context.obj, source, state.notes, result.snapshot.accepted)
 

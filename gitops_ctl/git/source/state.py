@@ -82,6 +82,7 @@ class GitSourceState:
     resolved_files: ResolvedFilesState = field(default_factory=ResolvedFilesState)
     notes: NotesState = field(default_factory=NotesState)
     withdrawn_ratifications: set[str] = field(default_factory=set)
+    ratifying_pulls: dict[str, str] = field(default_factory=dict)
     is_outdated: bool = False
     _timeout: asyncio.Timeout | None = None
 

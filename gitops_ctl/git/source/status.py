@@ -137,7 +137,8 @@ def _rejection_to_json(rejection: CommitRejection) -> dict[str, JsonValue]:
 
 def build_conditions(snapshot: GitSourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
     """Return a GitSource's conditions: Ready, and those others that apply, such as Verified and SourceStale."""
-    emergency = build_emergency_condition(snapshot.accepted.emergencies if snapshot.accepted else ())
+    emergencies = snapshot.accepted.emergencies if snapshot.accepted else ()
+    emergency = build_emergency_condition(emergencies, pulls=snapshot.ratifying_pulls)
     alarms = (
         *_build_stale(snapshot, interval_s=interval_s),
         *filter(None, [snapshot.resolved_files, snapshot.expiring_keys, emergency]),

@@ -66,6 +66,17 @@ async def test_an_emergency_is_announced_and_proposed_until_a_second_person_rati
     (notice,) = SourceDescription(GIT_SOURCE).list_notices(summary, verdict)
     assert (notice.topic, notice.instance, notice.must_arrive) == (Topic.EMERGENCY, revert, True)
 
+    # The warning names the Proposal, and its pull request from the poll after the one that has seen it.
+    assert proposal["metadata"]["name"] in (await lab.look())[EMERGENCY_UNRATIFIED]["message"]
+    url = "https://git.example.net/network/pulls/3"
+    opened = {**await lab.client.get(path), "status": {"phase": "Open", "number": 3, "url": url}}
+    await lab.client.replace(f"{path}/status", opened)
+
+    async def has_link():
+        return f"3 ({url})" in (await lab.look())[EMERGENCY_UNRATIFIED]["message"]
+
+    await until(has_link, what="the warning has the link")
+
     # Other changes go on, and a restart loses neither the warning nor the exemptions.
     await lab.restart()
     later = lab.repo.commit({"README": "later"}, signer=lab.team["ann"])
