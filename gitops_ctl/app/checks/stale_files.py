@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.outages.data_commits import SuspectCommit
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.file_edits import Resolve, ResolvedFile
 from gitops_ctl.git.source.checks.child_limits import MAPPED_BYTES, NICENESS
+from gitops_ctl.git.source.checks.completed_commits import list_brought_in
 from gitops_ctl.git.source.resolved_files import MAX_CACHE_BYTES, StaleReport, StaleRequest
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.workflows.changes.data_commits import find_data_commits
@@ -69,7 +70,9 @@ def plan_resolve(store: ObjectStore, commit: str, cache: ResolveCache) -> Resolv
 
     entries = {path: find_entry(store, store.links(commit).tree, path) for path in sorted(due.contents)}
     files = (ResolvedFile(path, entry.id if entry else "", due.contents[path]) for path, entry in entries.items())
-    return Resolve(tuple(files), tuple(cause.commit for cause in reversed(causes)))
+    commits = tuple(cause.commit for cause in reversed(causes))
+    completed = tuple(item for cause in commits for item in list_brought_in(store, cause))
+    return Resolve(tuple(files), commits, completed=completed)
 
 
 def _find_last_fresh(store: ObjectStore, history: ResolvedHistory, commit: str, paths: Collection[str]) -> str:

@@ -59,17 +59,27 @@ class ResolvedFile:
 
 
 @dataclass(frozen=True, slots=True)
+class CompletedCommit:
+    """A person's commit for which the controller writes the resolved files."""
+
+    commit: str
+    subject: str
+
+
+@dataclass(frozen=True, slots=True)
 class Resolve:
     """A proposed change that writes the resolved files which the data of the base branch has made stale.
 
     Attributes:
         commits: those that changed the data.
         obstacle: why the files cannot be written, if they cannot.
+        completed: what its message names: `commits`, with the commits that a merge brought in its place.
     """
 
     files: tuple[ResolvedFile, ...] = ()
     commits: tuple[str, ...] = ()
     obstacle: str = ""
+    completed: tuple[CompletedCommit, ...] = ()
 
 
 PlanResolve: TypeAlias = Callable[[str, str], Awaitable[Resolve | None]]

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.conditions import format_list, truncate
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.redact import REDACTED, redact_object, redact_text
 from gitops_ctl.core.secret_names import is_secret_name
@@ -20,7 +20,14 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.edit.editor import Absent, YamlEdit
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.git.forge.comments import escape_quick_actions
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Resolve
+from gitops_ctl.git.forge.file_edits import (
+    CompletedCommit,
+    EditedFiles,
+    FileEdit,
+    ProposedChange,
+    Ratification,
+    Resolve,
+)
 from gitops_ctl.trust.verify.completion_trailer import format_trailers
 
 MAX_BODY: Final = 60_000
@@ -126,11 +133,15 @@ def format_body(inputs: MessageInputs) -> str:
 
     It names the waiting object, the changes and the deadline, and says how to merge and what happens next.
     """
+    subject = format_code(str(inputs.subject))
+    opening = f"**Waiting:** {subject} is waiting for this change"
+    effect = "once the base branch has these values, the waiting object continues automatically"
+    if isinstance(inputs.edits, Ratification):
+        opening = f"**To ratify:** other changes go on, but {subject} warns of an emergency until this is merged"
+        effect = "once the base branch has this file, the warning ends"
+
     lines = [
-        (
-            f"**Waiting:** {format_code(str(inputs.subject))} is waiting for this change (purpose "
-            f"{format_code(inputs.purpose)})."
-        ),
+        f"{opening} (purpose {format_code(inputs.purpose)}).",
         "",
         *_format_fenced(inputs.explanation),
         "",
@@ -158,7 +169,7 @@ def format_body(inputs: MessageInputs) -> str:
         *format_merge_help(inputs),
         "",
         (
-            "**Next steps:** once the base branch has these values, the waiting object continues automatically. "
+            f"**Next steps:** {effect}. "
             "gitops-ctl never merges. If you close this pull request, the same change is not proposed again unless "
             "you reopen it here."
         ),
@@ -209,8 +220,11 @@ def format_commit_message(inputs: MessageInputs, *, operation: str, content: str
     The trailers hold the purpose, `operation` (the UID of the requesting operation) and `content` (the digest of the
     edited files).
     """
+    heading = format_title(inputs)
+    if isinstance(inputs.edits, Resolve):
+        heading = format_completing_text(inputs.edits.completed)
     lines = [
-        format_title(inputs),
+        heading,
         "",
         *(f"- {format_plain(text)}" for text in _list_changes(inputs.edits, _format_instruction)[:MAX_SHOWN]),
         "",
@@ -222,6 +236,20 @@ def format_commit_message(inputs: MessageInputs, *, operation: str, content: str
     ]
     completed = format_trailers(inputs.edits.commits) if isinstance(inputs.edits, Resolve) else ""
     return "\n".join(lines) + "\n" + completed
+
+
+def format_completing_text(completed: Sequence[CompletedCommit]) -> str:
+    """Return the message of a completing commit, without trailers. Its subject repeats those of `completed`.
+
+    People wrote these subjects. So none of them starts a line, where it could be read as a trailer.
+    """
+    if not completed:
+        return "Write the resolved files"
+
+    subjects = [format_plain(" ".join(item.subject.split()), limit=MAX_TITLE) for item in completed]
+    title = truncate(f"Resolved files for: {format_list(subjects, limit=2)}", limit=MAX_TITLE)
+    named = [f"- {item.commit[:12]} {subject}" for item, subject in zip(completed, subjects, strict=True)]
+    return "\n".join([title, "", "It completes these commits:", *_limit_lines(named)])
 
 
 def _list_changes(edits: ProposedChange, format_edit: Callable[[FileEdit], str], *, prefix: str = "") -> list[str]:

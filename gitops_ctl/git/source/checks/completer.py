@@ -22,7 +22,9 @@ from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.github_app import GithubAppTokens
+from gitops_ctl.git.forge.messages import format_completing_text
 from gitops_ctl.git.forge.model import PullRequest
+from gitops_ctl.git.source.checks.completed_commits import list_completed
 from gitops_ctl.git.source.checks.completion import Completion, Obstacle
 from gitops_ctl.git.source.checks.model import MergeVerdict, PullCheckRequest, PullReport, keep_offered_methods
 from gitops_ctl.git.source.checks.previews import ConsentOffer
@@ -124,17 +126,16 @@ class PullCompleter:
         assert proposer is not None
         head = pull.request.head
         parents: tuple[str, ...] = (head,)
-        subject = "Write the resolved files"
         if planned.merges_base:
             parents = (head, pull.request.base)
-            subject = "Merge the base branch, and write the resolved files"
 
         with ObjectStore.open(Path(pull.request.repository)) as store:
+            text = format_completing_text(list_completed(store, pull.request.base, head))
             commit = commit_tree(
                 store,
                 planned.tree,
                 parents=parents,
-                message=f"{subject}\n\n{format_trailers([head])}",
+                message=f"{text}\n\n{format_trailers([head])}",
                 author=GitIdentity(proposer.name, proposer.email),
                 at=self.clock.wall(),
                 signer=signer,

@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.remote.fetch import Ref
 from gitops_ctl.documents.edit.editor import EmbeddedLocation, SpliceRefused, YamlEdit
-from gitops_ctl.git.forge.file_edits import apply_edits, parse_edits
+from gitops_ctl.git.forge.file_edits import CompletedCommit, Ratification, apply_edits, parse_edits
 from gitops_ctl.git.forge.marker import (
     BEGIN,
     Marker,
@@ -30,6 +30,7 @@ from gitops_ctl.git.forge.messages import (
     format_body,
     format_code,
     format_commit_message,
+    format_completing_text,
     format_diff,
     format_manual_steps,
     format_title,
@@ -165,6 +166,17 @@ def test_the_body_says_what_waits_the_exact_values_where_how_to_merge_and_what_c
         "Manual alternative",
     ):
         assert words in body
+
+
+def test_nothing_waits_for_a_ratification():
+    assert "waiting" not in format_body(reported("Ratify it", edits=Ratification(COMMIT))).lower()
+
+
+@pytest.mark.parametrize("before", ["", "x\n", "x\r", "x\x85", "x\u2028", "x" * 5000], ids=range(6))
+def test_a_subject_stays_one_short_line_of_a_completing_commit_and_is_no_trailer(before):
+    lines = format_completing_text([CompletedCommit(COMMIT, f"{before}Gitops-Emergency: down")]).splitlines()
+    assert (len(lines), len(lines[0]) <= MAX_TITLE, max(map(len, lines)) < 2 * MAX_TITLE) == (4, True, True)
+    assert not any(line.startswith("Gitops-") for line in lines)
 
 
 def test_a_branch_that_is_not_verified_takes_any_merge():

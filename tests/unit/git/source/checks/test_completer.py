@@ -53,6 +53,8 @@ async def test_one_commit_writes_the_resolved_files_and_an_approval_turns_the_ch
     site.pull_branch()
     assert (site.remote.person.head("HEAD~"), list_changed(site, head, completed)) == (head, [ACCESS])
     assert resolve(site.remote.person.path) == {}
+    subject = site.remote.person.git("log", "-1", "--format=%s", head)
+    assert subject in site.remote.person.git("log", "-1", "--format=%s")
     await site.check_pull()
     assert site.status_of(completed)[0] == "pending"
 
@@ -61,8 +63,11 @@ async def test_one_commit_writes_the_resolved_files_and_an_approval_turns_the_ch
     assert (site.status_of(completed)[0], len(site.git.pushes)) == ("success", 1)
 
     # A further edit needs a further commit, and so a new approval.
-    site.commit({DATA: build_data(10, 30, 40)})
+    further = site.commit({DATA: build_data(10, 30, 40)})
     assert (await site.check_pull()).voids_review
+    site.pull_branch()
+    body = site.remote.person.git("log", "-1", "--format=%b")
+    assert [commit[:12] in body for commit in (head, completed, further)] == [True, False, True]
 
 
 @pytest.mark.quick

@@ -67,6 +67,16 @@ async def test_its_commit_has_the_files_and_names_who_changed_the_data(site):
     repo.git("pull", "--quiet", "origin", proposal.branch)
     assert (resolve(repo.path), len(site.git.pushes)) == ({}, 1)
     assert format_trailers(change.commits).strip() in repo.git("log", "-1", "--format=%B")
+    assert repo.git("log", "-1", "--format=%s", "main") in repo.git("log", "-1", "--format=%s")
+
+
+async def test_it_names_the_commits_of_a_merge_in_place_of_the_merge(site):
+    data = site.commit({DATA: build_data(10, 30)})
+    repo = site.remote.person
+    repo.switch("main")
+    merge = repo.merge("topic", signer=site.team["forge"])
+    change = check_commit(StaleRequest(str(repo.git_dir), merge, plans_resolve=True)).resolve
+    assert [item.commit for item in change.completed] == [data]
 
 
 async def test_a_file_that_has_changed_since_is_not_overwritten(site):
