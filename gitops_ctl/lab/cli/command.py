@@ -246,6 +246,8 @@ def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> 
 def show(name: str, output: str) -> None:
     """Print the running configuration of the simulated switch NAME.
 
+    It is printed as Network as Code data, in YAML. For IOS-XE commands, add `-o cli`.
+
     If two labs have a switch of that name, the rehearsal is meant inside its checkout, and the example elsewhere.
     """
     print_configuration(name, form=output)
