@@ -65,6 +65,7 @@ def build_switch(number: int, release: str, *, members: int = 1) -> SimulatedSwi
         for port in _PORTS
     )
     switch.edit(f"<vlan>{vlans}</vlan><interface>{ports}</interface>")
+    switch.save()
     return switch
 
 
