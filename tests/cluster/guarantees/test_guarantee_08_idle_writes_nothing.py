@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.ci]
 
 
 async def until_idle(harness: RunningControllers) -> None:
-    """No pass is at work or due, in either room, and no verdict is still to be stored."""
+    """No pass is at work or due, in either room, and no result or verdict is still to be stored."""
     assert harness.rooms is not None
     queues = (harness.rooms.sources.queue, harness.rooms.syncs.queue)
 
@@ -42,6 +42,12 @@ async def until_idle(harness: RunningControllers) -> None:
             for obj in objects
         )
 
+    async def has_result() -> bool:
+        source: Any = await harness.admin.get(harness.source_path)
+        states = {item["commit"]: item["state"] for item in source["status"].get("commits", ())}
+        return states.get(source["status"]["observed"]["revision"], "pending") != "pending"
+
+    await until(has_result, what="the result of the last commit is stored")
     await until(idle, what="both rooms are idle")
     await until(has_verdicts, what="the verdicts of the last pass are stored")
 
