@@ -27,7 +27,7 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.objects import CONFIG_PAGE_SIZE
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.source.checks.commit_results import CommitResults, list_outcomes
+from gitops_ctl.git.source.checks.commit_results import CommitResults, read_results
 from gitops_ctl.git.source.checks.commit_status import build_commit_status
 from gitops_ctl.git.source.checks.previews import NO_OFFER, ConsentOffer
 from gitops_ctl.git.source.checks.stale_commits import StaleCommits
@@ -335,8 +335,8 @@ class DeliveryMonitor(ManagedController):
         delivery = SourceDelivery(view.tip, condition, commits.results)
         is_new = delivery != state.delivery
         state.delivery = delivery
-        has_same_outcomes = list_outcomes(commits.results) == list_outcomes(view.source.status.commits)
-        if is_new and not (has_same_outcomes and condition == stored):
+        has_same_results = commits.results == read_results(view.source)
+        if is_new and not (has_same_results and condition == stored):
             self.on_condition(key)
 
     def _is_doubtful(

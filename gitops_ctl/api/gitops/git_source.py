@@ -400,7 +400,7 @@ class CommitResult(Model):
     state: Literal["pending", "success", "failure"]
     """`success` once all that the commit changes has the change. `failure` if it is rejected or has stopped."""
     message: LongText = ""
-    """The result in one line."""
+    """A success or a failure in one line. While it is pending, the condition Delivered tells more."""
 
 
 class GitSourceStatus(Model):

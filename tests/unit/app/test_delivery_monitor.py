@@ -562,16 +562,16 @@ def test_a_failure_that_no_known_commit_explains_blames_none():
     assert find_awaited_commit("tip", [failed, waiting], {"tip": build_delivery("tip", [waiting])}) == ""
 
 
-async def test_only_a_success_or_a_failure_asks_for_a_write_of_the_source(network):
+async def test_each_new_state_of_a_commit_asks_for_one_write_of_the_source(network):
     network.monitor.on_condition = mock.Mock()
     commit = await network.merge(sw1=[1, 2])
     waiting = build_waiting_condition(commit)
     network.harness.tree["status"]["conditions"].append(
         a_condition(type=waiting.type, status=waiting.status, reason=waiting.reason, message=waiting.message)
     )
-    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["pending"], 0)
+    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["pending"], 1)
     network.finish("sw1")
-    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["success"], 1)
+    assert (await network.settle(commit), network.monitor.on_condition.call_count) == (["success"], 2)
 
 
 @pytest.mark.parametrize(

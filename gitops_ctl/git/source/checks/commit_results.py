@@ -3,7 +3,7 @@
 A source without a forge has it too. A commit that was overtaken keeps its success, whatever becomes of the devices.
 """
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from gitops_ctl.api.base import parse
@@ -34,7 +34,7 @@ class CommitResults:
         self._stale = stale
         self._final: set[str] = set()
         self.uid = source.metadata.uid
-        self.results = tuple(parse(CommitResult, get_json(item)) for item in source.status.commits)
+        self.results = read_results(source)
         self.unfinished: dict[str, Delivery | None] = {}
 
     @property
@@ -56,7 +56,7 @@ class CommitResults:
         self.unfinished = {}
         results = []
         for commit in commits:
-            last = earlier.get(commit) or CommitResult(commit=commit, state="pending", message="accepted")
+            last = earlier.get(commit) or CommitResult(commit=commit, state="pending")
             if commit == verdict.commit:
                 status = await self._judge_tip(verdict)
             else:
@@ -119,11 +119,14 @@ def list_reported_commits(earlier: Sequence[CommitResult], recent: Sequence[str]
     return commits[::-1][:MAX_COMMIT_RESULTS]
 
 
-def list_outcomes(results: Iterable[CommitResult]) -> Collection[tuple[str, str, str]]:
-    """Return the successes and failures. Only a change of these is worth a write of its own."""
-    return {(item.commit, item.state, item.message) for item in results if item.state != "pending"}
+def read_results(source: GitSource) -> tuple[CommitResult, ...]:
+    """Return the results that the status of a source has."""
+    return tuple(parse(CommitResult, get_json(item)) for item in source.status.commits)
 
 
 def _build_result(status: CommitStatus) -> CommitResult:
+    """A pending result has no message, because each step of its progress would cost a write of the status."""
+    if status.state == "pending":
+        return CommitResult(commit=status.commit, state="pending")
     state = "failure" if status.state == "error" else status.state
     return CommitResult(commit=status.commit, state=state, message=truncate(status.text, limit=_MESSAGE_LIMIT))
