@@ -837,7 +837,8 @@ spec:
                       - failure
                       type: string
                     message:
-                      description: The result in one line.
+                      description: A success or a failure in one line. While it is pending, the condition Delivered tells
+                        more.
                       maxLength: 1000
                       type: string
                   required:
