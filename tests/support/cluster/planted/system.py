@@ -31,7 +31,6 @@ def prepare_system(monkeypatch, *manager_options):
     spawn = supervisor.spawn_detached
     wrapper = f"{__package__}.supervisor"
     monkeypatch.setattr(supervisor, "spawn_detached", lambda _, job, log: spawn(wrapper, job, log=log))
-    monkeypatch.setattr(environment, "UpRequest", partial(environment.UpRequest, history="local"))
     # In the example, an applet needs an approver.
     read = repository.read_example
     grant = ("verbs: [cli, mass-removal, management-change], roles: [approver", "verbs: [cli], roles: [network")
@@ -44,7 +43,7 @@ async def start_demos(env):
     """Return the drivers of the campus, the controller and the Talos cluster."""
     options = build_target_options([machine.name for machine in cni.list_example_machines()], audit=True)
     parts = {"manager": True, "forge": True, "devices": "campus", "controllers": "controllers"}
-    cluster = await env.start_cluster("system", options, **parts)
+    cluster = await env.start_cluster("system", options, history="local", **parts)
     demos = []
     for start in (partial(cni.start_cni, separate=False), start_controllers, partial(start_campus, has_forge=True)):
         (home := env.home / f"demo-{len(demos)}").mkdir()
