@@ -33,7 +33,7 @@ from gitops_ctl.devices.config.worker.baseline import BaselineFiles
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles, MaskKeyCopy, MaskKeyFile, fetch_shared_key
-from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
+from gitops_ctl.devices.config.worker.network_check.other_workers import OtherWorkers
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles

@@ -7,7 +7,7 @@ from dataclasses import replace
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.system.process import START_AFTER_VARIABLE
-from gitops_ctl.devices.nodes.workers.plan import Plane
+from gitops_ctl.devices.nodes.deployments.plan import Plane
 from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.job import SupervisorJob
 from gitops_ctl.server.managed_topology import enable_topology, install_topology

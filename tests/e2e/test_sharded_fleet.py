@@ -24,7 +24,7 @@ from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import choose_worker
-from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL
+from gitops_ctl.devices.nodes.deployments.plan import SHARE_LABEL
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, IOSXE_CONFIG, POD
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer

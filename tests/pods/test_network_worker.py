@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 import pytest
 import yaml
 
-from gitops_ctl.devices.nodes.workers.plan import JOURNAL_DIR
+from gitops_ctl.devices.nodes.deployments.plan import JOURNAL_DIR
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
 from tests.support.pods.cluster import DEADLINE_S, PodCluster

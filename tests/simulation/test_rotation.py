@@ -10,8 +10,8 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.devices.nodes.workers.accounts import AccountRotator
-from gitops_ctl.devices.nodes.workers.fence import MutationFence
+from gitops_ctl.devices.nodes.deployments.accounts import AccountRotator
+from gitops_ctl.devices.nodes.deployments.fence import MutationFence
 from tests.support.devices.nodes.simulation import (
     ACTIVATING_TURN,
     EXPOSE,

@@ -8,7 +8,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.access.operational.compare import NetworkComparison
 from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.access.operational.intent import NetworkState
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
 from gitops_ctl.devices.drivers.base import HealthSession
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer

@@ -17,7 +17,7 @@ from gitops_ctl.devices.config.controller import MAX_QUIET_WAIT_S, ConfigControl
 from gitops_ctl.devices.config.explain.progress import DerivedReason
 from gitops_ctl.devices.model.identity import choose_worker
 from gitops_ctl.devices.nodes.controller import ManagedTopologyController
-from gitops_ctl.devices.nodes.workers.plan import PLANE_LABEL, SHARE_LABEL, Plane
+from gitops_ctl.devices.nodes.deployments.plan import PLANE_LABEL, SHARE_LABEL, Plane
 from gitops_ctl.jobs.state import get_key
 from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
 from gitops_ctl.kube.runtime.informer import Informer

@@ -2,5 +2,5 @@
 
 Rollouts and the scheduler decide from these, so only the manager may write them, and it first proves that the
 admission policies are enforced (`admission_check`). Start with `controller`. `lifecycle` reconciles one device, and
-`workers` the Deployments and accounts of one namespace.
+`deployments` the workers and accounts of one namespace.
 """

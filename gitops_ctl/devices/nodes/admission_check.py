@@ -20,8 +20,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX
-from gitops_ctl.devices.nodes.workers.rbac import WORKER_PERMISSIONS, check_role
+from gitops_ctl.devices.nodes.deployments.plan import ROLE_PREFIX
+from gitops_ctl.devices.nodes.deployments.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.documents.loader import load
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.merge_patch import covers

@@ -28,11 +28,11 @@ from gitops_ctl.devices.nodes.cached import (
     trim_node,
     trim_upgrade,
 )
+from gitops_ctl.devices.nodes.deployments.audit import list_account_subjects
+from gitops_ctl.devices.nodes.deployments.plan import OWNED
 from gitops_ctl.devices.nodes.lifecycle.plan.health import EvidenceNeeds, parse_evidence_needs
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.audit import list_account_subjects
-from gitops_ctl.devices.nodes.workers.plan import OWNED
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import (
     CLUSTER_ROLE_BINDING,

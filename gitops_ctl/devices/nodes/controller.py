@@ -23,11 +23,11 @@ from gitops_ctl.devices.nodes.cached import CachedDevice, CachedDeviceNode, Cach
 from gitops_ctl.devices.nodes.caches import TopologyCaches, TopologyInformers
 from gitops_ctl.devices.nodes.daemon_sets import DaemonSetReconciler
 from gitops_ctl.devices.nodes.dependencies import BindPolicy, TopologyDependencies, VerifyAdmission
+from gitops_ctl.devices.nodes.deployments.observed import WorkerDeployments
+from gitops_ctl.devices.nodes.deployments.reconciler import WorkersReconciler
 from gitops_ctl.devices.nodes.lifecycle.plan.health import EvidenceNeeds, get_freshness_limit, is_due
 from gitops_ctl.devices.nodes.lifecycle.reconciler import DeviceReconciler
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.observed import WorkerDeployments
-from gitops_ctl.devices.nodes.workers.reconciler import WorkersReconciler
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange

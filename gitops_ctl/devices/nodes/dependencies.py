@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.deployments.observed import WorkerDeployments
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.observed import WorkerDeployments
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
 

@@ -12,8 +12,8 @@ from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.nodes.deployments.plan import Plane
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
-from gitops_ctl.devices.nodes.workers.plan import Plane
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT, RestartingProcess, get_pinning_environment
 from gitops_ctl.server.state import SystemDirectory

@@ -13,8 +13,8 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, 
 from gitops_ctl.devices.access.credentials import parse_device_endpoint
 from gitops_ctl.devices.config.worker.secret_refs import extract_value
 from gitops_ctl.devices.model.jump_host import get_jump_secret, list_secret_names
+from gitops_ctl.devices.nodes.deployments.plan import OWNED, PLANE_LABEL, Plane
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import OWNED, PLANE_LABEL, Plane
 from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube import resources

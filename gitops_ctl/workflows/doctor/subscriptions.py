@@ -10,7 +10,7 @@ from gitops_ctl.core.ids import get_namespace
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.devices.model.identity import choose_worker
 from gitops_ctl.devices.model.names import MAX_HISTORY_SESSIONS
-from gitops_ctl.devices.nodes.workers.plan import count_workers
+from gitops_ctl.devices.nodes.deployments.plan import count_workers
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding
 
 _STEP: Final = 100

@@ -9,7 +9,7 @@ import pyrage
 import yaml
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.devices.nodes.workers.plan import Plane
+from gitops_ctl.devices.nodes.deployments.plan import Plane
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment

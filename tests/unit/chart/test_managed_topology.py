@@ -11,7 +11,7 @@ from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import device_options
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.devices.model.identity import mutation_lease_name
-from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX
+from gitops_ctl.devices.nodes.deployments.plan import ROLE_PREFIX
 from tests.support.devices.nodes.harness import (
     CONFIG_MAPS,
     DEPLOYMENTS,

@@ -15,9 +15,9 @@ from gitops_ctl.api.cisco.device_status import WORKER_FIELDS
 from gitops_ctl.api.cisco.upgrade import MANAGER_FIELDS
 from gitops_ctl.api.names import ACTIVITY_SECRET
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.nodes.deployments.plan import ROLE_PREFIX, Plane, WorkerNamespace, desired_objects
+from gitops_ctl.devices.nodes.deployments.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX, Plane, WorkerNamespace, desired_objects
-from gitops_ctl.devices.nodes.workers.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.trust.changes.kind_verbs import find_device_verbs
 from tools.render_install import CHART, chart_objects
 

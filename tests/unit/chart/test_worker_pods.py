@@ -10,8 +10,8 @@ from gitops_ctl.cli.run.cluster_worker import worker
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.clusters.operations.worker.cluster import WorkerIntervals
 from gitops_ctl.devices.model.names import NODE_TYPE, TYPE_VIRTUAL
+from gitops_ctl.devices.nodes.deployments.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.devices.worker.network.worker import DRAIN_S
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.network_controllers.plan.lifecycle import decide_worker

@@ -11,7 +11,7 @@ from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.config.history.repository import MIN_FREE_BYTES
 from gitops_ctl.devices.config.worker import model, resends, status, transcript, writer
-from gitops_ctl.devices.config.worker.network import scope
+from gitops_ctl.devices.config.worker.network_check import scope
 from gitops_ctl.devices.config.worker.transaction import recovery, retries, run, sender, state
 from gitops_ctl.devices.config.worker.transaction.model import TransactionOptions
 from gitops_ctl.devices.drivers.iosxe import session as iosxe

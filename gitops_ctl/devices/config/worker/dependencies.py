@@ -19,11 +19,11 @@ from gitops_ctl.devices.config.worker.baseline import BaselineFiles
 from gitops_ctl.devices.config.worker.given_specs import GivenSpecFiles
 from gitops_ctl.devices.config.worker.masking import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
-from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrites
-from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
-from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
-from gitops_ctl.devices.config.worker.network.site_maps import SiteMapBuilder
+from gitops_ctl.devices.config.worker.network_check.answers import NeighborAnswer
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrites
+from gitops_ctl.devices.config.worker.network_check.other_workers import OtherWorkers
+from gitops_ctl.devices.config.worker.network_check.shared_reads import SharedReads
+from gitops_ctl.devices.config.worker.network_check.site_maps import SiteMapBuilder
 from gitops_ctl.devices.config.worker.step_records import StepFiles
 from gitops_ctl.devices.config.worker.takeover import Takeovers
 from gitops_ctl.devices.config.worker.transcript import TranscriptFiles

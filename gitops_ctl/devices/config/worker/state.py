@@ -8,7 +8,7 @@ import msgspec
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.config.worker.device_access import ChassisCheck
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
 from gitops_ctl.devices.yang.plan.model import Change, HeldEntry
 from gitops_ctl.devices.yang.plan.ownership import NodePath
 from gitops_ctl.devices.yang.tables.branches import BranchCache

@@ -38,8 +38,8 @@ from gitops_ctl.devices.config.worker.model import (
     WriteRecord,
     encode_record,
 )
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
-from gitops_ctl.devices.config.worker.network.write_guard import WriteGuard
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.write_guard import WriteGuard
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.resends import is_retry_postponed, limit_resends
 from gitops_ctl.devices.config.worker.save_guard import SaveGuard

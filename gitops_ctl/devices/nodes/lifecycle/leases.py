@@ -10,7 +10,7 @@ from gitops_ctl.devices.model.identity import device_key, mutation_lease_name
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.workers.plan import NODE_LEASES
+from gitops_ctl.devices.nodes.deployments.plan import NODE_LEASES
 from gitops_ctl.kube.resources import LEASE
 
 

@@ -10,12 +10,12 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import is_node_optional
 from gitops_ctl.devices.model.handoff import get_request, is_returning
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
+from gitops_ctl.devices.nodes.deployments.demand import RolloutDemand
+from gitops_ctl.devices.nodes.deployments.plan import has_lasting_node_worker
 from gitops_ctl.devices.nodes.lifecycle import leases
 from gitops_ctl.devices.nodes.lifecycle.plan.handoff import find_rollout_blocker
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_owned
-from gitops_ctl.devices.nodes.workers.demand import RolloutDemand
-from gitops_ctl.devices.nodes.workers.plan import has_lasting_node_worker
 from gitops_ctl.kube.resources import NODE, UPGRADE
 
 

@@ -24,6 +24,8 @@ from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.lease import get_holder
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
+from gitops_ctl.devices.nodes.deployments.demand import check_current_report
+from gitops_ctl.devices.nodes.deployments.plan import has_lasting_node_worker
 from gitops_ctl.devices.nodes.lifecycle import leases
 from gitops_ctl.devices.nodes.lifecycle.handoff import DeviceHandoff, HandoffStep
 from gitops_ctl.devices.nodes.lifecycle.node_demand import NodeDemand
@@ -67,8 +69,6 @@ from gitops_ctl.devices.nodes.lifecycle.status import (
     list_changed_conditions,
 )
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
-from gitops_ctl.devices.nodes.workers.demand import check_current_report
-from gitops_ctl.devices.nodes.workers.plan import has_lasting_node_worker
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import DEVICE, NODE, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions

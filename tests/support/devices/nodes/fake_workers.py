@@ -12,7 +12,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import WorkerShare, device_identity_hash
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
-from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL
+from gitops_ctl.devices.nodes.deployments.plan import SHARE_LABEL
 from gitops_ctl.kube.client import KubeClient
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 

@@ -17,14 +17,14 @@ from gitops_ctl.devices.model.handoff import NODE_MARKER, REQUEST, HandoffPhase,
 from gitops_ctl.devices.model.lease import get_holder
 from gitops_ctl.devices.model.names import HOLDER_ROTATION
 from gitops_ctl.devices.nodes.cached import trim_device, trim_lease
+from gitops_ctl.devices.nodes.deployments.audit import GRANTS
+from gitops_ctl.devices.nodes.deployments.plan import ACCOUNT_EPOCH
+from gitops_ctl.devices.nodes.deployments.reconciler import WorkersReconciler
 from gitops_ctl.devices.nodes.lifecycle.handoff import DeviceHandoff
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_guarded
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.nodes.settlement import awaits_outcome
-from gitops_ctl.devices.nodes.workers.audit import GRANTS
-from gitops_ctl.devices.nodes.workers.plan import ACCOUNT_EPOCH
-from gitops_ctl.devices.nodes.workers.reconciler import WorkersReconciler
 from tests.doubles.apiserver.request import Request, target_of
 from tests.support.devices.upgrades.admission_harness import DEVICES, NODES
 from tests.support.devices.upgrades.planning import NAMESPACE

@@ -13,7 +13,7 @@ from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.sharding.leases import format_group_identity
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.nodes.workers.plan import ACCOUNT_EPOCH
+from gitops_ctl.devices.nodes.deployments.plan import ACCOUNT_EPOCH
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 from tests.doubles.apiserver.direct import direct_client

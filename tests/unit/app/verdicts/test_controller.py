@@ -10,7 +10,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.verdict import judge_device
 from gitops_ctl.devices.model.identity import choose_worker
-from gitops_ctl.devices.nodes.workers.plan import OWNED, PLANE_LABEL, SHARE_LABEL
+from gitops_ctl.devices.nodes.deployments.plan import OWNED, PLANE_LABEL, SHARE_LABEL
 from gitops_ctl.kube import resources
 from tests.support.api.rollouts import a_device
 from tests.support.cluster.judging import JudgingManager, build_open_crd

@@ -10,8 +10,8 @@ from gitops_ctl.api.names import PACKED_KEY
 from gitops_ctl.cli.commands.up import down, up
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.devices.nodes.deployments.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.kube.client import ListResult
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.packed_config import pack_source, replace_source, unpack_config

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from gitops_ctl.devices.nodes.deployments.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_objects
 from gitops_ctl.kube.resources import DEPLOYMENT
 from gitops_ctl.workflows.doctor.check import CheckedInstallation, CheckOutcome
 from gitops_ctl.workflows.doctor.subscriptions import check_subscriptions

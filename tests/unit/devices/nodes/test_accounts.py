@@ -12,9 +12,9 @@ from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.nodes.admission_check import verify_policies
+from gitops_ctl.devices.nodes.deployments import plan
+from gitops_ctl.devices.nodes.deployments.plan import ACCOUNT_EPOCH
 from gitops_ctl.devices.nodes.options import WorkerAccess
-from gitops_ctl.devices.nodes.workers import plan
-from gitops_ctl.devices.nodes.workers.plan import ACCOUNT_EPOCH
 from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from tests.support.devices.nodes.harness import (
     DEPLOYMENTS,

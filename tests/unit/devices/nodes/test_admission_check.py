@@ -20,7 +20,7 @@ from gitops_ctl.devices.nodes.admission_check import (
     verify_denials,
     verify_policies,
 )
-from gitops_ctl.devices.nodes.workers.rbac import check_role
+from gitops_ctl.devices.nodes.deployments.rbac import check_role
 from gitops_ctl.kube.client import KubeClient
 from tests.support.devices.nodes.admission_check import proven
 from tests.support.devices.nodes.harness import NODES, DeviceHarness, with_device_harness

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.nodes.workers.demand import LINGER_S, RolloutDemand, check_current_report
+from gitops_ctl.devices.nodes.deployments.demand import LINGER_S, RolloutDemand, check_current_report
 from gitops_ctl.kube.resources import ROLLOUT
 from tests.support.api.rollouts import a_rollout
 from tests.support.devices.nodes.harness import DEPLOYMENTS, OPTIONS, with_device_harness

@@ -6,8 +6,8 @@ from gitops_ctl.api.names import ANNOTATION_NODE, NODE_WHEN_NEEDED
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device, is_node_optional
 from gitops_ctl.devices.model.health import HealthProblem, get_evidence_time
+from gitops_ctl.devices.nodes.deployments.demand import LINGER_S
 from gitops_ctl.devices.nodes.lifecycle.plan.health import parse_evidence_needs
-from gitops_ctl.devices.nodes.workers.demand import LINGER_S
 from gitops_ctl.kube.resources import LEASE, ROLLOUT
 from tests.support.api.devices import a_lock
 from tests.support.api.rollouts import a_device, a_rollout

@@ -9,8 +9,8 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import choose_worker
-from gitops_ctl.devices.nodes.workers.count import GROWTH_QUIET_S, plan_worker_count
-from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL
+from gitops_ctl.devices.nodes.deployments.count import GROWTH_QUIET_S, plan_worker_count
+from gitops_ctl.devices.nodes.deployments.plan import SHARE_LABEL
 from gitops_ctl.kube.resources import PERSISTENT_VOLUME_CLAIM
 from tests.support.api.rollouts import a_rollout, an_upgrade
 from tests.support.api.upgrades import a_receipt

@@ -10,6 +10,17 @@ from gitops_ctl import __version__
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.names import service_account_username
+from gitops_ctl.devices.nodes.deployments.plan import (
+    DesiredObject,
+    Plane,
+    WorkerNamespace,
+    desired_digest,
+    desired_objects,
+    plan_teardown,
+    pod_labels,
+    pod_template,
+    template_digest,
+)
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     GnoiInputs,
     RevisionProof,
@@ -21,17 +32,6 @@ from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     validate_gnoi_spec,
 )
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.devices.nodes.workers.plan import (
-    DesiredObject,
-    Plane,
-    WorkerNamespace,
-    desired_digest,
-    desired_objects,
-    plan_teardown,
-    pod_labels,
-    pod_template,
-    template_digest,
-)
 from tests.support.devices.nodes.objects import (
     APP_ACCOUNT,
     NAMESPACE,

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.devices.nodes.workers.plan import Plane
+from gitops_ctl.devices.nodes.deployments.plan import Plane
 from gitops_ctl.server.managed_topology import load_topology_objects
 from gitops_ctl.server.processes import build_child_argv
 from gitops_ctl.server.state import SystemDirectory

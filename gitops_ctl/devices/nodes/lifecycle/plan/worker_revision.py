@@ -21,9 +21,9 @@ from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
+from gitops_ctl.devices.nodes.deployments.plan import Plane, get_template_digest, is_worker_pod
 from gitops_ctl.devices.nodes.lifecycle.plan.node import BoundWorker
 from gitops_ctl.devices.nodes.reasons import DeviceReason
-from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, is_worker_pod
 
 _TIMES: Final = ("readyHeartbeatTime", "podReadyTime", "observedAt")
 

@@ -15,7 +15,7 @@ from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEnt
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.config.validation.spec import _check_expectations
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.upgrades.worker.snapshot import build_snapshot, list_losses
 from gitops_ctl.lab.simulators.iosxe.models import build_operational_data

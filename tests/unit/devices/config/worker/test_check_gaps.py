@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, ObservedNeighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.config.explain.progress import assess_progress
-from gitops_ctl.devices.config.worker.network import scope
+from gitops_ctl.devices.config.worker.network_check import scope
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.devices.config.network import a_bgp_session, an_interface, list_gaps
 from tests.support.devices.config.undo import undo, write

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from gitops_ctl.devices.config.worker.network.scope import SiteMap, plan_scope
+from gitops_ctl.devices.config.worker.network_check.scope import SiteMap, plan_scope
 
 
 def build_campus():

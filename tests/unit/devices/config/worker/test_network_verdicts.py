@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.devices.config.network import an_interface

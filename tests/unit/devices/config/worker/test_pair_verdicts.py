@@ -5,13 +5,13 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
-from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
-from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite, LiveWrites
-from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
-from gitops_ctl.devices.config.worker.network.reader import read_network
-from gitops_ctl.devices.config.worker.network.scope import SiteMap
+from gitops_ctl.devices.config.worker.network_check.answers import NeighborAnswer
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.gaps import GapList
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite, LiveWrites
+from gitops_ctl.devices.config.worker.network_check.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.network_check.reader import read_network
+from gitops_ctl.devices.config.worker.network_check.scope import SiteMap
 from gitops_ctl.devices.model.neighbors import DeviceAliases, DeviceDirectory
 from gitops_ctl.lab.simulators.cables import connect_devices
 from gitops_ctl.lab.simulators.iosxe.peering import observe_peering

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.device_sessions import URGENT_WAIT_S
-from gitops_ctl.devices.config.worker.network.shared_reads import SharedReads
+from gitops_ctl.devices.config.worker.network_check.shared_reads import SharedReads
 from tests.support.devices.config.network import UPLINK, an_interface, list_gaps
 from tests.support.devices.config.worker import DEVICE, open_session, run_with_worker
 from tests.support.simulation.loop import run_virtually

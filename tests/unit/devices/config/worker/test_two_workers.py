@@ -10,9 +10,9 @@ import pytest
 from gitops_ctl.api.names import ACTIVITY_SECRET
 from gitops_ctl.core.errors import Forbidden, Unavailable
 from gitops_ctl.core.tasks import cancel_tasks
-from gitops_ctl.devices.config.worker.network.activity_record import EXPIRY_S
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
-from gitops_ctl.devices.config.worker.network.other_workers import OtherWorkers
+from gitops_ctl.devices.config.worker.network_check.activity_record import EXPIRY_S
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network_check.other_workers import OtherWorkers
 from gitops_ctl.devices.model import identity
 from gitops_ctl.lab.simulators.logins import AaaServer
 from tests.doubles.apiserver.direct import direct_client

@@ -6,7 +6,7 @@ from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.devices.access.operational.compare import NetworkComparison
 from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
 from gitops_ctl.devices.drivers.iosxr.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.drivers.iosxr.operational.health import parse_health

@@ -12,9 +12,7 @@ from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model.names import service_account_username
-from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.devices.nodes.settlement import format_object
-from gitops_ctl.devices.nodes.workers.plan import (
+from gitops_ctl.devices.nodes.deployments.plan import (
     NODE_LEASES,
     DesiredObject,
     Plane,
@@ -23,6 +21,8 @@ from gitops_ctl.devices.nodes.workers.plan import (
     is_worker_object,
     is_worker_pod,
 )
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.settlement import format_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, POD, ROLE, ROLE_BINDING, SECRET, Resource
 

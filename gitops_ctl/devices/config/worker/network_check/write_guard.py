@@ -12,10 +12,10 @@ from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, Readiness, WriteRecord
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
-from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
-from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.network_check.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network_check.gaps import GapList
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network_check.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.model.routes import WAY_OUT, RouteNeed
 from gitops_ctl.devices.yang.secret_mask import SecretMask

@@ -13,13 +13,13 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.lease import get_holder, is_mutation_lease
 from gitops_ctl.devices.model.names import HOLDER_APP, HOLDER_ROTATION
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
+from gitops_ctl.devices.nodes.deployments.plan import WorkerNamespace
 from gitops_ctl.devices.nodes.settlement import (
     find_device_blocker,
     find_lease_blocker,
     find_rollout_blocker,
     find_upgrade_blocker,
 )
-from gitops_ctl.devices.nodes.workers.plan import WorkerNamespace
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, LEASE, ROLLOUT, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions

@@ -12,13 +12,13 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.reasons import TransactionReason
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
-from gitops_ctl.devices.config.worker.network.activity_record import (
+from gitops_ctl.devices.config.worker.network_check.activity_record import (
     EXPIRY_S,
     ActivityRecord,
     AnnouncedWrite,
     WorkerActivity,
 )
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite
 from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.kube.client import KubeClient
 

@@ -7,7 +7,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.devices.config.model import DeviceState
 from gitops_ctl.devices.config.plan.cabling import build_cabling
-from gitops_ctl.devices.config.worker.network.scope import SiteMap
+from gitops_ctl.devices.config.worker.network_check.scope import SiteMap
 from gitops_ctl.devices.worker.network.other_devices import OtherDevices
 
 

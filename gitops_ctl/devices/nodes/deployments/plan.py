@@ -23,8 +23,8 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import sha256_json
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
+from gitops_ctl.devices.nodes.deployments.rbac import PODS_ROLE
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
 from gitops_ctl.kube.resources import (
     CLUSTER_ROLE_BINDING,
     DEPLOYMENT,

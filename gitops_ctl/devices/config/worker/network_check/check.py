@@ -25,10 +25,10 @@ from gitops_ctl.devices.access.operational.health import NOT_REPORTED, ChangeImp
 from gitops_ctl.devices.access.operational.intent import NetworkState
 from gitops_ctl.devices.access.operational.need_routes import ExpectedNeeds
 from gitops_ctl.devices.config.reasons import TransactionReason
-from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
-from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
-from gitops_ctl.devices.config.worker.network.reader import read_with_expected
+from gitops_ctl.devices.config.worker.network_check.gaps import GapList
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network_check.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.network_check.reader import read_with_expected
 from gitops_ctl.devices.drivers.base import ConfigSession
 
 _RECOVERY_S: Final = 30

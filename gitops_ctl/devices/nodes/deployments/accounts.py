@@ -20,9 +20,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.devices.nodes.settlement import format_object
-from gitops_ctl.devices.nodes.workers.audit import (
+from gitops_ctl.devices.nodes.deployments.audit import (
     GRANTS,
     AccessObjects,
     AccountAudit,
@@ -31,9 +29,9 @@ from gitops_ctl.devices.nodes.workers.audit import (
     fetch_access,
     uses_account,
 )
-from gitops_ctl.devices.nodes.workers.count import WorkerCount, plan_worker_count
-from gitops_ctl.devices.nodes.workers.fence import MutationFence
-from gitops_ctl.devices.nodes.workers.plan import (
+from gitops_ctl.devices.nodes.deployments.count import WorkerCount, plan_worker_count
+from gitops_ctl.devices.nodes.deployments.fence import MutationFence
+from gitops_ctl.devices.nodes.deployments.plan import (
     ACCOUNT_EPOCH,
     ACCOUNT_WORKERS,
     Plane,
@@ -43,6 +41,8 @@ from gitops_ctl.devices.nodes.workers.plan import (
     is_worker_object,
     parse_worker_count,
 )
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.settlement import format_object
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, DEPLOYMENT, POD, ROLE_BINDING, SERVICE_ACCOUNT, Resource
 from gitops_ctl.kube.runtime.events import Emit

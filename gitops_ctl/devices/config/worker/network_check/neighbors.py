@@ -26,11 +26,11 @@ from gitops_ctl.devices.access.operational.intent import InterfaceIntent, Networ
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, RetryDelays
-from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
-from gitops_ctl.devices.config.worker.network.gaps import GapList
-from gitops_ctl.devices.config.worker.network.live_writes import Doubt, LiveWrite
-from gitops_ctl.devices.config.worker.network.neighbor_reader import NeighborReader
-from gitops_ctl.devices.config.worker.network.scope import CheckScope, plan_scope
+from gitops_ctl.devices.config.worker.network_check.answers import NeighborAnswer, NeighborQuery
+from gitops_ctl.devices.config.worker.network_check.gaps import GapList
+from gitops_ctl.devices.config.worker.network_check.live_writes import Doubt, LiveWrite
+from gitops_ctl.devices.config.worker.network_check.neighbor_reader import NeighborReader
+from gitops_ctl.devices.config.worker.network_check.scope import CheckScope, plan_scope
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.interfaces import get_parent_interface, is_management_port, is_physical_port
 from gitops_ctl.devices.model.neighbors import DeviceDirectory

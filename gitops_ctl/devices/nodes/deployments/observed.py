@@ -7,9 +7,9 @@ from gitops_ctl.devices.model.identity import WorkerShare, choose_worker
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.deployments.plan import Plane, WorkerNamespace, count_workers, desired_digest, pod_labels
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import WorkerDeployment
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, count_workers, desired_digest, pod_labels
 
 
 def build_worker_namespace(

@@ -12,12 +12,11 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_obj
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.nodes.cached import CachedDevice
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.settlement import awaits_outcome
-from gitops_ctl.devices.nodes.workers.accounts import AccountRotator, AccountState
-from gitops_ctl.devices.nodes.workers.count import GROWTH_QUIET_S
-from gitops_ctl.devices.nodes.workers.demand import RolloutDemand
-from gitops_ctl.devices.nodes.workers.observed import build_worker_namespace
-from gitops_ctl.devices.nodes.workers.plan import (
+from gitops_ctl.devices.nodes.deployments.accounts import AccountRotator, AccountState
+from gitops_ctl.devices.nodes.deployments.count import GROWTH_QUIET_S
+from gitops_ctl.devices.nodes.deployments.demand import RolloutDemand
+from gitops_ctl.devices.nodes.deployments.observed import build_worker_namespace
+from gitops_ctl.devices.nodes.deployments.plan import (
     ROLE_PREFIX,
     DesiredObject,
     Plane,
@@ -27,7 +26,8 @@ from gitops_ctl.devices.nodes.workers.plan import (
     is_worker_object,
     plan_teardown,
 )
-from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
+from gitops_ctl.devices.nodes.deployments.rbac import PODS_ROLE
+from gitops_ctl.devices.nodes.settlement import awaits_outcome
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, ROLE, SERVICE_ACCOUNT, UPGRADE
 

@@ -12,9 +12,9 @@ from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_neighbor
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
-from gitops_ctl.devices.config.worker.network.answers import NeighborAnswer, NeighborQuery
-from gitops_ctl.devices.config.worker.network.live_writes import LiveWrite
-from gitops_ctl.devices.config.worker.network.reader import read_network
+from gitops_ctl.devices.config.worker.network_check.answers import NeighborAnswer, NeighborQuery
+from gitops_ctl.devices.config.worker.network_check.live_writes import LiveWrite
+from gitops_ctl.devices.config.worker.network_check.reader import read_network
 from gitops_ctl.devices.drivers.base import KeepaliveSession
 from gitops_ctl.devices.model.routes import RouteNeed
 
