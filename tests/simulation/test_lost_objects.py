@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.api.names import DEVICE_RECORDS, SYSTEM_NAMESPACE
+from gitops_ctl.devices.config import earlier_objects
 from gitops_ctl.devices.config.record_store import fetch_records
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
@@ -216,6 +217,32 @@ def test_without_a_record_a_removed_value_is_named_only_where_a_switch_still_has
     assert site.list_waits() == {}
     site.commit(core=f"no ntp server {SERVER}")
     assert (site.list_waits(), site.list_with_server(SERVER)) == ({}, set())
+
+
+@pytest.mark.slow
+def test_a_switch_that_may_be_behind_all_searched_specs_is_not_written(site, monkeypatch):
+    monkeypatch.setattr(earlier_objects, "_MAX_SPECS_SEARCHED", 1)
+    site.commit(core=f"ntp server {SERVER}", access_1=f"ntp server {SERVER}")
+    site.run("follow")
+    site.run("pause", "core", "--reason", "night")
+    site.commit(core=f"no ntp server {SERVER}", access_1=f"no ntp server {SERVER}")
+    site.commit(core="ntp server 192.0.2.202", access_1="ntp server 192.0.2.202")
+    site.list_waits()
+    site.system.stop_manager()
+    site.lose_records()
+    site.lose_copies()
+    site.delete(*SWITCHES)
+    site.system.start_manager()
+    site.system.wait(30)
+    site.run("resume", "core", "--yes")
+    assert (site.list_waits(), site.list_with_server("192.0.2.202")) == ({"core": "Restored"}, {"access-1"})
+
+    # The switch that equals Git takes further changes.
+    site.commit(access_1="ntp server 192.0.2.203")
+    assert (site.list_waits(), site.list_with_server("192.0.2.203")) == ({"core": "Restored"}, {"access-1"})
+
+    site.follow_hint("core")
+    assert (site.list_waits(), site.list_with_server("192.0.2.202")) == ({}, {"core", "access-1"})
 
 
 @pytest.mark.slow

@@ -1,11 +1,20 @@
 """Finds the commits that changed one file."""
 
+from collections.abc import Iterator
+from itertools import islice
 from typing import Final
 
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 
 _MAX_COMMITS_READ: Final = 1000
+
+
+def walk_first_parents(store: ObjectStore, commit: str) -> Iterator[tuple[str, str]]:
+    """Yield each commit with its first parent, from `commit` backwards, as far as the clone has that parent."""
+    while (parents := store.links(commit).parents) and store.contains(parents[0]):
+        yield commit, parents[0]
+        commit = parents[0]
 
 
 def list_file_commits(store: ObjectStore, path: str, *, old: str, new: str) -> tuple[str, ...]:
@@ -19,20 +28,15 @@ def list_file_commits(store: ObjectStore, path: str, *, old: str, new: str) -> t
     wanted = _find_blob(store, old, path)
 
     changes: list[str] = []
-    commit = new
-    blob = _find_blob(store, commit, path)
-    for _ in range(_MAX_COMMITS_READ):
+    blob = _find_blob(store, new, path)
+    for commit, parent in islice(walk_first_parents(store, new), _MAX_COMMITS_READ):
         if blob == wanted:
-            return tuple(changes)
-        parents = store.links(commit).parents
-        if not parents or not store.contains(parents[0]):
             break
-        parent_blob = _find_blob(store, parents[0], path)
+        parent_blob = _find_blob(store, parent, path)
         if parent_blob != blob:
             changes.append(commit)
-        commit = parents[0]
         blob = parent_blob
-    return ()
+    return tuple(changes) if blob == wanted else ()
 
 
 def _find_blob(store: ObjectStore, commit: str, path: str) -> str:

@@ -5,11 +5,10 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_EARLIER_COMMITS
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.core.repository.file_history import list_file_commits
+from gitops_ctl.core.repository.file_history import list_file_commits, walk_first_parents
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.model import ChangesSinceRecord, ConfigState, DeclaredConfig, RemovedValue
@@ -19,7 +18,8 @@ from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrit
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision
 
-_MAX_COMMITS_READ: Final = 10_000
+_MAX_SPECS_SEARCHED: Final = 16
+"""Each is parsed and compared, for each device, before the first grant of a rebuilt cluster."""
 
 
 class EarlierObjects:
@@ -88,9 +88,10 @@ class EarlierObjects:
                 since = [item for item in (had, *found) if files.compare(ConfigWrite(item, version)).changes_spec]
             is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
 
-            earlier = islice(_list_enforced_versions(files, version, revision.commit), MAX_EARLIER_COMMITS)
+            enforced = _list_enforced_versions(files, version, revision.commit)
+            earlier = list(islice(enforced, _MAX_SPECS_SEARCHED))
             removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version, sibling_keys)
-            return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)))
+            return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)), is_partial=any(enforced))
 
         return self._ask(revision, ("changes", version, base, sibling_keys), compare)
 
@@ -135,15 +136,11 @@ def _has_earlier_spec(
 
 def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit: str) -> Iterator[ConfigVersion]:
     """Yield the enforced specs of the same chassis before the one of `commit`, newest first. Others owned nothing."""
-    for _ in range(_MAX_COMMITS_READ):
-        links = files.store.links(commit)
-        if not links.parents or not files.store.contains(links.parents[0]):
-            return
-        commit = links.parents[0]
-        entry = find_entry(files.store, files.find_tree(commit), version.path)
+    for child, parent in walk_first_parents(files.store, commit):
+        entry = find_entry(files.store, files.find_tree(parent), version.path)
         if entry is not None and entry.id == version.blob:
             continue
-        earlier = files.find_version(commit, version, tree=links.tree)
+        earlier = files.find_version(parent, version, tree=files.find_tree(child))
         if earlier is None:
             return
         old = get_object(files.read_object(earlier), "spec")

@@ -4,6 +4,7 @@ import posixpath
 import stat
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from itertools import islice
 from typing import Final
 
 from msgspec import Struct, field
@@ -12,7 +13,7 @@ from gitops_ctl.api.names import ANNOTATION_TAKES_OVER
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
-from gitops_ctl.core.repository.file_history import list_file_commits
+from gitops_ctl.core.repository.file_history import list_file_commits, walk_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry, walk_tree
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, FILE, TreeEntry
@@ -208,13 +209,11 @@ class NetworkFiles(SwitchVersions):
         traced = set()
         states = []
         later = set()
-        for _ in range(_MAX_COMMITS_READ):
-            parents = self.store.links(commit).parents
-            if not pending or not parents or not self.store.contains(parents[0]):
+        for child, parent in islice(walk_first_parents(self.store, commit), _MAX_COMMITS_READ):
+            if not pending:
                 break
-            later.add(commit)
-            steps = self._step_back(pending, parents[0], tree=self.find_tree(commit))
-            commit = parents[0]
+            later.add(child)
+            steps = self._step_back(pending, parent, tree=self.find_tree(child))
 
             pending = {write: step.old for write, step in steps.items() if self._differs(write.old, step.old)}
             traced |= steps.keys() - pending.keys()
@@ -283,19 +282,17 @@ class NetworkFiles(SwitchVersions):
         An enforced version between the two was held, or differed in nothing that is written.
         """
         found = None
-        for _ in range(_MAX_COMMITS_READ):
-            parents = self.store.links(commit).parents
-            entry = None
-            if parents and self.store.contains(parents[0]):
-                entry = find_entry(self.store, self.find_tree(parents[0]), like.path)
-            if entry is None:  # it was enforced from its start
-                return found
-            commit = parents[0]
+        for count, (_, parent) in enumerate(walk_first_parents(self.store, commit)):
+            if count == _MAX_COMMITS_READ:
+                return None
+            entry = find_entry(self.store, self.find_tree(parent), like.path)
+            if entry is None:
+                break
             if found is None or found.blob != entry.id:
                 found = like._replace(blob=entry.id)
                 if get_str(self.read_object(found), "spec", "driftPolicy") != "revert":
                     return found
-        return None
+        return found  # it was enforced from its start
 
     def _read_data(self, version: ConfigVersion) -> JsonObject:
         return get_object(self.read_object(version), "spec", "source")

@@ -98,7 +98,12 @@ def mark_removed_values(config: ConfigState, changes: ChangesSinceRecord) -> Con
     if not config.has_lost_ownership or config.plan is None:
         return asked
 
-    asked = replace(asked, is_base_unknown=config.is_base_unknown or changes.is_base_unknown)
+    asked = replace(
+        asked,
+        is_base_unknown=config.is_base_unknown or changes.is_base_unknown,
+        # A device that has all values of the newest spec has had one of the last writes, and so the older removals.
+        may_have_older_values=changes.is_partial and config.plan.counts.total > 0,
+    )
     if nodes and config.plan.absent_nodes is None:
         return replace(asked, plan=None)
     absent = set(config.plan.absent_nodes or ())
