@@ -82,8 +82,6 @@ class SystemOptions:
     def to_json(self) -> str:
         stored = asdict(self)
         del stored["endpoints"]
-        if self.packed_storage is None:
-            del stored["packed_storage"]  # releases up to 0.6.0 refuse a null here
         return json.dumps(stored)
 
     def has_endpoints(self, directory: SystemDirectory) -> bool:

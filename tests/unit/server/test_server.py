@@ -160,7 +160,7 @@ def test_options_keep_their_stored_form(tmp_path):
     assert (tmp_path / "options.json").read_text() == (
         '{"devices": "campus", "controllers": "wan", "forge": false, "audit": false, "nodes": 0, '
         '"address": "127.0.0.1", "port": 7443, "names": ["gitops.example.net"], "history": "", '
-        '"image_source_allow": [], "image_source_ca": "", "metrics_address": "", '
+        '"packed_storage": null, "image_source_allow": [], "image_source_ca": "", "metrics_address": "", '
         '"network_workers": 0, "history_sessions": null}'
     )
 
