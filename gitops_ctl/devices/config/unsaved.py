@@ -24,8 +24,9 @@ def describe_unsaved(status: IOSXEConfigStatus, reference: str = "NAME") -> str:
     if status.by_hand.lacks_flag:
         names = "" if is_unknown else f": {format_list(status.by_hand.unsaved)}"
         return (
-            f"the device cannot tell whether it is saved, and may have unsaved changes by hand{names}; take back what "
-            f"is not to stay, then run `gitops-ctl reconcile {reference}`, which lets all that it has then be saved"
+            f"the device cannot tell whether it is saved, and may have unsaved changes by hand{names}; take back any "
+            f"that must not stay, then run `gitops-ctl reconcile {reference}`, which allows saving all of its running "
+            "configuration"
         )
     if is_unknown:
         return "the device reports unsaved changes that gitops-ctl cannot name; check it, and run `write memory` on it"

@@ -105,7 +105,9 @@ def list_fact_gaps(change: NetworkChange, found: Sequence[Consequence]) -> Itera
     """Yield an unknown for each gap in the facts that bears on a change, of which the model has `found` this much."""
     for device, switch in change.edited.items():
         if ports := _list_edited_unread(change.before.switches[device], switch):
-            causes = (Cause(Fault.OTHER, device, pointer="/interfaces/ethernets", detail="changes them, or a VLAN"),)
+            causes = (
+                Cause(Fault.OTHER, device, pointer="/interfaces/ethernets", detail="changes these ports, or a VLAN"),
+            )
             detail = f"not judged: {format_list(ports)}, whose `switchport` lines are not read"
             yield Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, device, causes=causes, detail=detail)
 

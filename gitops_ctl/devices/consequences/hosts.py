@@ -129,7 +129,9 @@ class HostJudge:
         if self._change.before.get_sample(found.device).down.issuperset(found.ports):
             return found._replace(level=Level.RISK, doubt="nothing is connected there now")
         if found.vlan and self._is_isolated(found.device, found.vlan):
-            return found._replace(level=Level.RISK, doubt="it may be meant to have none, as a quarantine is")
+            return found._replace(
+                level=Level.RISK, doubt="the VLAN may have no gateway on purpose, as for a quarantine"
+            )
         return found
 
     def _is_isolated(self, device: str, vlan: int) -> bool:

@@ -119,7 +119,7 @@ def _describe_narrowing(old: Interface, new: Interface) -> tuple[str, str] | Non
     for address in new.ipv4:
         subnet = address.value.network
         if subnet.prefixlen > lengths.get(address.ip, subnet.prefixlen):
-            return f"has the smaller subnet {subnet}", "those with an address in the smaller subnet keep it"
+            return f"has the smaller subnet {subnet}", "only hosts in the smaller subnet keep the gateway"
     return None
 
 
@@ -220,5 +220,5 @@ def list_doubtful_guards(change: NetworkChange) -> Iterator[Consequence]:
             continue
         if vlans := new.vlans & change.after.named_vlans & change.after.election.select_rootless(end, far):
             causes = (end.blame(Fault.ROOT_GUARD, far),)
-            doubt = "no priority tells where the root is"
+            doubt = "no spanning-tree priority shows where the root is"
             yield Consequence(Level.RISK, Effect.LINK_MAY_BLOCK, end.device, vlans, (), causes, far.device, doubt)

@@ -100,7 +100,7 @@ def _describe_cabled_end(end: End, far: End, *, is_dropped: bool) -> str | None:
     if is_dropped:
         return "the port gets settings that the data does not show"
     if _joins_two_vlans(end, far):
-        return f"it leads to VLAN {far.settings.access_vlan} of {far.device}, which is not followed"
+        return f"the cable leads to VLAN {far.settings.access_vlan} of {far.device}, and traffic into another VLAN is not checked"
     return None if far.pointer else f"the data of {far.device} lacks {shorten_interface(far.port) or 'that port'}"
 
 

@@ -67,7 +67,7 @@ from gitops_ctl.workflows.changes.sync_order import apply_draft, find_dependent
 from gitops_ctl.workflows.changes.waits import DraftWrite, plan_waits
 from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
 
-CANCELLED_NOTE: Final = "the device had this data at its last comparison, so no step of this change is expected"
+CANCELLED_NOTE: Final = "the device had this data at its last comparison, so this change will probably send nothing"
 _OPT_IN_NOTE: Final = (
     "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "
     "has to be undone at its console"

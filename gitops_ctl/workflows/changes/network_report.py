@@ -152,7 +152,7 @@ class NetworkReport:
             for devices in alike.values():
                 wait = answer.waits[devices[0]]
                 yield f"Order: {format_list(wait.first)} first, and then {format_list(devices)}, without a consent."
-                yield f"  The other order would cause an {describe_outages([wait.outage])}"
+                yield f"  The other order {describe_outages([wait.outage])}"
                 if wait.obstructed:
                     yield f"  But {describe_obstacle(wait, answer.obstacles)}"
             for mutual in answer.mutual:

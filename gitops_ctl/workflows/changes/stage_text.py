@@ -78,7 +78,7 @@ def _describe_exceptions(item: DraftWrite, config: ConfigState, planner: FleetSt
         until = f", whose soak ends at {wait.not_before}" if wait.not_before else ""
         yield f"The write of {name} also carries {change}, which still waits for {wait.waits_for}{until}."
     if (held := planner.find_held_stage(config)).number > own.number:
-        yield f"{name} relies on a write in the stage {held.name}. It waits for that, and holds no stage meanwhile."
+        yield f"{name} relies on a write in the stage {held.name}. It waits for that write, and delays no stage meanwhile."
 
 
 def list_unwritable_groups(writes: Sequence[DraftWrite], now: datetime) -> Iterator[Diagnostic]:

@@ -174,7 +174,10 @@ def _find_wait_start(grant: Grant) -> str:
 
 
 def _assess_unread(live: LiveConfig) -> DeviceVerdict:
-    no_grant = "no grant yet; if that lasts, enable managedTopology in the chart, or use `up --devices`"
+    no_grant = (
+        "the manager has not taken up this configuration yet; "
+        "if that lasts, enable managedTopology in the chart, or use `up --devices`"
+    )
     hint = "no worker has reported yet" if is_present(live.grant) else no_grant
     return DeviceVerdict("Unknown", DerivedReason.PENDING.value, hint)
 

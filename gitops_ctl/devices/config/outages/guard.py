@@ -359,20 +359,19 @@ def _describe_hold(outage: str, names: str, void_reason: str) -> str:
     origin = f"commit {names}: " if names else ""
     void = f" (the consent in Git does not count: {void_reason})" if void_reason else ""
     return (
-        f"{origin}the change would cause an {outage}; commit a fix or a revert, "
-        f"or run `{CONSENT_COMMAND}` and sign the change{void}"
+        f"{origin}the change {outage}; commit a fix or a revert, or run `{CONSENT_COMMAND}` and sign the change{void}"
     )
 
 
 def _describe_later(outage: str, names: str) -> str:
     """Return the message for a change that only waits behind others. The authors of both commits read it."""
     return (
-        f"a later change waits behind the commit {names}, which would cause an {outage}; "
+        f"a later change waits behind the commit {names}, which {outage}; "
         "revert that commit, or have its author consent to the outage"
     )
 
 
 def _describe_wait(wait: WriteWait, obstacles: Mapping[str, str]) -> str:
-    text = f"waiting for the write of {format_list(wait.first)}, and then goes on by itself"
+    text = f"waiting for the write of {format_list(wait.first)}, after which this device is written automatically"
     obstacle = f"; {describe_obstacle(wait, obstacles)}" if wait.obstructed else ""
-    return f"{text}{obstacle}. Now it would cause an {describe_outages([wait.outage])}"
+    return f"{text}{obstacle}. Writing this device first {describe_outages([wait.outage])}"

@@ -168,8 +168,9 @@ def _is_unanswered(holds: Holds, judged: JudgedNetwork, present: Collection[str]
 def _build_hold(earlier: OutageHold, declared: DeclaredConfig, lost: Collection[str]) -> OutageHold:
     commits = format_list([commit[:12] for commit in earlier.data_commits or earlier.commits], limit=2)
     message = (
-        f"commit {commits} would cause an outage, and is judged again once the ports and neighbors of "
-        f"{format_list(sort_names(lost))} are known again; or else revert it, or run `{CONSENT_COMMAND}` and sign the change"
+        f"commit {commits} would cause an outage, and is checked again once the ports and neighbors of "
+        f"{format_list(sort_names(lost))} can be read. To end the hold now, revert the commit, "
+        f"or run `{CONSENT_COMMAND}` and sign the change"
     )
     consent = earlier.consent and repeat_consent(earlier.consent, declared.spec_digest, parent=declared.commit or "")
     return earlier._replace(message=message, consent=consent)

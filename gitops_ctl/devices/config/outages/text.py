@@ -15,12 +15,13 @@ _MAX_SUBJECT: Final = 72
 
 
 def describe_outages(outages: Sequence[Consequence]) -> str:
-    """Return the first outage with its cause in one line, as in `outage: access-2: …, because …`."""
+    """Say what a change does in one line, as in `would cause an outage: access-2: …, because …`."""
     first, *others = fold_consequences(outages)
     headline, *causes = describe_consequences(first, lambda _cause: "")
-    text = ", ".join(line.strip() for line in (headline, *causes[:1]))
-    if first[0].level is not Level.OUTAGE:
-        text = f"outage, unless this doubt is settled:{text.removeprefix(f'{first[0].level}:')}"
+    level = first[0].level
+    finding = ", ".join(line.strip() for line in (headline, *causes[:1])).removeprefix(f"{level}: ")
+    verb = "would" if level is Level.OUTAGE else "may"
+    text = f"{verb} cause an outage: {finding}"
     return f"{text} (and {pluralize(len(others), 'more outage')})" if others else text
 
 

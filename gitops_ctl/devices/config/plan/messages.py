@@ -38,7 +38,7 @@ def describe_missing_consents(config: ConfigState, declaration: DeclaredConfig) 
 
 def _describe_risk(consent: ConsentType, plan: PublishedPlan, config: ConfigState) -> str:
     if consent == "MassRemoval":
-        return f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
+        return f"removes {plan.removed_entries} of the {plan.owned_entries} entries that Git owns"
     if config.lacks_timer:
         advice = get_rollback_advice(config.driver)
         return f"changes management access, and the device offers no confirmed commit ({advice})"
@@ -77,7 +77,8 @@ def describe_halt(halt: Halt, config: ConfigState, declaration: DeclaredConfig, 
     """
     result = "rolled back" if halt.result == "RolledBack" else "failed"
     cause = halt.reason if halt.harm in (None, halt.reason) else f"{halt.reason}: {halt.harm}"
-    undone = ", so this device went back" if config.undo is not None and config.undo.result == "Undone" else ""
+    is_undone = config.undo is not None and config.undo.result == "Undone"
+    undone = ", so the commit was undone on this device" if is_undone else ""
     retry = f", or retry with {format_retry(retried)}" if retried is not None else ""
     return (
         f"{halt.config} {result} on this commit ({cause}){undone}; commit a fix or a revert for this "
@@ -126,6 +127,6 @@ def describe_overdue(overdue: Collection[NamespacedName]) -> str:
     if not overdue:
         return ""
     return (
-        f"; the write of {min(overdue)} is overdue and keeps its slot until its result is known: "
+        f"; the write of {min(overdue)} is overdue and counts as running until its result is known: "
         "restore access to that device, or replace or retire it with `gitops-ctl device` to give the write up"
     )

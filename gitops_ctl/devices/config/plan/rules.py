@@ -231,7 +231,7 @@ class GrantRules:
 
         is_still_silent = grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
         if grant.reason in SLOT_REASONS or is_still_silent:
-            message = "the network worker did not start the granted write; other devices go first until it responds"
+            message = "the network worker did not start the write in its turn; other devices go first until it responds"
             return GrantDecision("Waiting", GrantReason.NOT_STARTED, message)
         return None
 

@@ -119,7 +119,8 @@ class SlotQueue:
 
         devices.writing.add(config.device)
         if is_proven:
-            return GrantDecision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
+            message = "the first device of this commit succeeded, and it is this device's turn"
+            return GrantDecision("Granted", GrantReason.ADMITTED, message)
         return GrantDecision(
             "Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it"
         )
@@ -135,7 +136,7 @@ class SlotQueue:
             return GrantDecision("Granted", reason, shortage)
 
         reason = GrantReason.REPAIR if config.is_settled else GrantReason.RETRY
-        return GrantDecision("Granted", reason, "the budgets have capacity")
+        return GrantDecision("Granted", reason, "it is this device's turn")
 
     def _take_slot(self, config: ConfigState, successes: int | None = None) -> str:
         """Take write slots for a configuration and the due members of its group. Return why it must wait, or "".

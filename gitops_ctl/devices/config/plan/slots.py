@@ -180,7 +180,7 @@ class SlotTable:
     def _describe_pace(self, config: ConfigState, pace: Pace, after: str) -> str:
         """Say why a configuration waits under its Sync's `devicesAtOnce`. `after` names the devices in its way."""
         if pace.limit > 1 and not config.is_harmless and not self._pacer.cabling.is_known(config.device):
-            return f"waiting for its turn{after}: its neighbors or gateways are unknown, so it goes alone"
+            return f"waiting for its turn{after}: its neighbors or gateways are unknown, so it is changed alone"
 
         rule = "one device is changed at a time"
         if pace.limit > 1:
@@ -189,14 +189,14 @@ class SlotTable:
 
     def _describe_budgets(self, members: Sequence[ConfigState], after: str) -> str:
         if self._fleet.has_default_policy:
-            what = f"{len(members)} slots at once for the group" if len(members) > 1 else "its turn"
+            what = f"a turn for all {len(members)} devices of the group" if len(members) > 1 else "its turn"
             return f"waiting for {what}{after}: one device is changed at a time; to raise that, set `devicesAtOnce` in the repository"
 
         limits = self._budgets.describe_limits(self._fleet.get_device(members[0]).labels)
         if len(members) == 1:
             return f"waiting for its turn{after}: {limits}; `maxUnavailable` in the fleet policy raises that"
         advice = "if a limit is lower, raise `maxUnavailable` in the fleet policy"
-        return f"waiting for {len(members)} slots at once for the group{after}: {limits}; {advice}"
+        return f"waiting for a turn for all {len(members)} devices of the group{after}: {limits}; {advice}"
 
 
 class _WriteBudgets:

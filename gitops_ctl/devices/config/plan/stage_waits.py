@@ -70,7 +70,7 @@ def describe_stage_wait(fleet: FleetState, config: ConfigState, change: str, hol
     """Return the message of a grant that waits for a stage, with the way out."""
     text = f"{_name_change(config, change)} waits for the stage {hold.stage.name}: {_describe_hold(hold)}"
     if change in config.new_secrets:
-        text += ". A repair would carry that value, so drift stays meanwhile"
+        text += ". Until then drift is not repaired, because a repair would also write that value"
     if hold.needs_consent:
         declaration = fleet.declarations[hold.config.key]
         renew = ", after a commit that removes its used consent," if declaration.has_window_consent else ""

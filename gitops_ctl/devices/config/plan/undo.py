@@ -26,7 +26,7 @@ _MAX_AGE: Final = timedelta(hours=24)
 _NOT_STARTED: Final = GrantDecision(
     "Halted",
     GrantReason.UNDO_NOT_STARTED,
-    "the commit broke the network elsewhere, and the worker did not get to take it back here; commit a revert",
+    "the commit broke the network elsewhere, and the worker did not start to undo it on this device; commit a revert",
 )
 _OPEN_REASONS: Final = frozenset(
     {
@@ -98,14 +98,14 @@ class FleetUndo:
         if closed := window.closed:
             return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; it is not taken back yet: {closed}")
 
-        granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so this device goes back")
+        granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so it is being undone on this device")
         if has_slot and not is_waiting:
             return granted
         if obstacle := self._fleet.get_device(config).worker_obstacle:
             return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; {obstacle}")
         if not is_waiting:
             self.ready.append((config, granted))
-        return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")
+        return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device waits for its turn to undo it")
 
 
 def find_undoable_commit(configs: Iterable[ConfigState], namespace: str) -> str:

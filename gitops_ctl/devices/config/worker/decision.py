@@ -215,7 +215,9 @@ def describe_failure(outcome: Outcome, reference: str) -> Readiness:
 def describe_grant(grant: Grant | None, generation: int) -> Readiness:
     """Return the state of an object whose grant does not permit a write."""
     if grant is None or grant.generation != generation:
-        return Readiness("Pending", ConfigReason.GRANT_PENDING, "waiting for the manager to grant this generation")
+        return Readiness(
+            "Pending", ConfigReason.GRANT_PENDING, "waiting for the manager to allow the write of this configuration"
+        )
     state: Final = "Stalled" if grant.state == "Halted" else "Reconciling"
     return Readiness("Pending", grant.reason or grant.state, grant.message, state)
 
@@ -291,7 +293,7 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
     if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
         return backoff
     if grant.lacks_slot(plan, is_settled=is_settled(inputs.status, plan.generation)):
-        message = f"{_count_changes(plan)}; waiting for the manager to give it a slot in the fleet's budgets"
+        message = f"{_count_changes(plan)}; waiting for its turn, since only some devices are changed at a time"
         return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", ConfigReason.SLOT_PENDING, message))
     return None
 

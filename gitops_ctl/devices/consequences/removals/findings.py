@@ -14,8 +14,8 @@ from gitops_ctl.devices.consequences.removals.judge import UNPROVEN
 from gitops_ctl.devices.consequences.removals.proofs import EditProofs
 from gitops_ctl.devices.consequences.vlans import VlanSet, build_vlan_set, unite
 
-_SETTLE: Final = "keep a way that is known to work, or check it on the switch and consent"
-_SETTLE_PORT: Final = "onboard what is on that port and give its cable, or check it on the switch and consent"
+_SETTLE: Final = "keep a path that is known to work, or review the change yourself and consent"
+_SETTLE_PORT: Final = "onboard the device on that port and declare its cable, or review the change yourself and consent"
 
 _SHOWN_TO_REMAIN: Final = frozenset(
     {

@@ -15,7 +15,7 @@ from gitops_ctl.devices.consequences.removals.values import read_prefix
 from gitops_ctl.devices.consequences.routing.summary import format_address
 from gitops_ctl.devices.consequences.text import find_pointer
 
-_SETTLE: Final = "change it while nothing uses it, or check it on the switch and consent"
+_SETTLE: Final = "change the setting while nothing uses it, or review the change yourself and consent"
 UNPROVEN: Final = "nothing shows that this is safe"
 _NAMED_SUBJECTS: Final = 6
 

@@ -16,7 +16,9 @@ from gitops_ctl.devices.consequences.routing.summary import format_address
 from gitops_ctl.devices.consequences.routing.verdicts import Loss
 
 _SETTLE_SESSION: Final = "keep another session that is up, or consent"
-_SETTLE_ANNOUNCEMENT: Final = "keep a `network` that the outbound filters permit, or check it on the switch and consent"
+_SETTLE_ANNOUNCEMENT: Final = (
+    "keep a `network` that the outbound filters permit, or review the change yourself and consent"
+)
 
 
 def list_last_sessions(before: RoutedNetwork, after: RoutedNetwork, differences: Differences) -> Iterator[Consequence]:
@@ -36,11 +38,11 @@ def list_last_sessions(before: RoutedNetwork, after: RoutedNetwork, differences:
         if session.far is None and session.peer.gets_default and (router.vrf, session.peer.remote_as) not in kept:
             detail = f"with AS {session.peer.remote_as}"
         elif router not in connected and router in was_connected:
-            detail = f"towards the outside, that with {format_address(session.peer.address)}"
+            detail = f"towards the outside (with {format_address(session.peer.address)})"
         elif not any(item.router == router for item in new) and session in old:
             detail = f"with {format_address(session.peer.address)}"
         if detail:
-            doubt = "not all of its routes are known"
+            doubt = "not all routes of that session are known"
             found = Consequence(Level.UNKNOWN, Effect.BGP_LOST, router.device, causes=tuple(causes), detail=detail)
             yield found._replace(doubt=doubt, remedy=_SETTLE_SESSION)
 

@@ -200,7 +200,7 @@ class BgpRoutes:
             if not peer.gets_default or session.far is None:
                 continue
             doubt = (
-                f"{session.router.device} has a route map, which is not computed"
+                f"{session.router.device} has a route map, which gitops-ctl does not evaluate"
                 if peer.gets_default == "maybe"
                 else ""
             )
@@ -244,7 +244,7 @@ class BgpRoutes:
         """Yield each prefix with a route that stands for it in a filter. What the filter denied until now is a guess."""
         device = session.router.device
         peer = self._sampled.sessions.get(session.key, session).peer
-        doubt = f"no sample shows what {device} gets from its {peer}"
+        doubt = f"it is not known which routes {device} gets from its {peer}"
         expected = Belief(Evidence.EXPECTED, doubt)
 
         # A neighbor that takes its routes from this router is no way out.
@@ -271,7 +271,7 @@ class BgpRoutes:
     ) -> Iterator[tuple[Prefix, Prefix, Belief]]:
         """A table has only the best route to a prefix, and none that a filter denies."""
         old = self._sampled.sessions.get(session.key)
-        doubt = f"the sample of {session.router.device} does not show what its {session.peer} announces"
+        doubt = f"the routes read from {session.router.device} do not show what its {session.peer} announces"
         if old is None or old.peer.inbound != session.peer.inbound:
             yield DEFAULT_ROUTE, DEFAULT_ROUTE, Belief(Evidence.GUESSED, doubt)
         if old is None:

@@ -240,7 +240,7 @@ class Trip:
         evidence = hop.weaken(evidence, doubt)
 
         if entry and entry.features.has_policy:
-            policy = f"{entry.device} has policy routing, which is not computed"
+            policy = f"{entry.device} has policy routing, which gitops-ctl does not evaluate"
             self._add_drop(Drop(entry.blame(Fault.OTHER, "has policy routing"), policy))
             for other in self.paths.bypass(policy):
                 self._take(entry.router, other, packets, doubt, evidence)
@@ -258,7 +258,7 @@ class Trip:
     ) -> tuple[PacketSet, str]:
         """Return the packets that get through an interface, and the doubt about their path."""
         if place.features.has_zone:
-            doubt = doubt or f"{place.device} has a zone firewall, which is not computed"
+            doubt = doubt or f"{place.device} has a zone firewall, which gitops-ctl does not evaluate"
             self._add_drop(Drop(place.blame(Fault.OTHER, "is in a firewall zone"), doubt))
         if applied is None or place in self.sender.unfiltered:
             return packets, doubt
@@ -279,7 +279,7 @@ class Trip:
             passing = packets
             doubt = doubt or f"{place.device} may have a NAT rule that the data lacks"
         elif passing and not verdict.is_certain:
-            doubt = doubt or f"the list {applied.use.name} has a condition that is not computed"
+            doubt = doubt or f"the list {applied.use.name} has a condition that gitops-ctl does not evaluate"
         if not self._is_way_back(router, hop):
             cause = explain_denial(place.device, applied, seen, stopped=self._words)
             denial = find_last_denial(applied, seen)

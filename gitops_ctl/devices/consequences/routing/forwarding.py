@@ -201,7 +201,7 @@ class Paths:
         elif hop.end is PathEnd.UNKNOWN:
             yield from self.bypass(hop.doubt, hop.evidence)
         elif hop.end is None and hop.out:  # behind NAT, the addresses of the packet are not known
-            doubt = f"{hop.out.device} has NAT, which is not computed"
+            doubt = f"{hop.out.device} has NAT, which gitops-ctl does not evaluate"
             yield Hop(hop.out, end=PathEnd.OUTSIDE, doubt=doubt, evidence=hop.evidence)
         else:
             yield hop

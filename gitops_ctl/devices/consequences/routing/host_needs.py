@@ -98,7 +98,9 @@ def check_filter(
         return packets
     verdict = apply_filter(applied, packets)
     if not verdict.is_certain:
-        doubt = f"the list {applied.use.name} has a condition that is not computed" if verdict.passing else ""
+        doubt = (
+            f"the list {applied.use.name} has a condition that gitops-ctl does not evaluate" if verdict.passing else ""
+        )
         outcome.doubt = outcome.doubt or doubt
         outcome.add_drop(Drop(explain_denial(device, applied, packets, stopped=stopped), doubt))
     return verdict.passing

@@ -84,16 +84,16 @@ def lacks_permit(applied: Filter, packets: PacketSet) -> bool:
 
 def advise_last_entry(cause: Cause) -> Cause:
     """Return the cause of a loss to the implicit deny, with the two ways to end the list."""
-    hint = "end it with `permit ip any any`, or with `deny ip any any` if that is meant"
+    hint = "end the list with `permit ip any any`, or with `deny ip any any` if that is meant"
     return cause._replace(detail=f"{cause.detail}; {hint}") if cause.fault == Fault.LIST_DENIES else cause
 
 
 def advise_answers(cause: Cause) -> Cause:
     """Return the cause of a loss to a list that drops the answers from outside, with the entry that admits them."""
-    return cause._replace(detail=f"{cause.detail}; put `permit tcp any any established` before that")
+    return cause._replace(detail=f"{cause.detail}; admit the answers first, with `permit tcp any any established`")
 
 
-def explain_denial(device: str, applied: Filter, packets: PacketSet, *, stopped: str = "that") -> Cause:
+def explain_denial(device: str, applied: Filter, packets: PacketSet, *, stopped: str = "that traffic") -> Cause:
     """Return the entry of a list that stops some packets. `stopped` is what the message calls them."""
     access_list, use = applied
     entry = find_last_denial(applied, packets)

@@ -32,7 +32,7 @@ from gitops_ctl.devices.consequences.routing.weakenings import (
 )
 from gitops_ctl.devices.consequences.switch import Switch
 
-_SETTLE_SOURCE: Final = "add it to the servers' clients and consent, or keep the old one by a source interface"
+_SETTLE_SOURCE: Final = "add that address to their clients and consent, or keep the old address with a source interface"
 MAX_ROUTERS: Final = 200
 MAX_PREFIXES: Final = 3000
 MAX_LINKS: Final = 1000
@@ -67,7 +67,7 @@ class RouteJudge:
             return
         if self._excess:
             causes = tuple(Cause(Fault.OTHER, name) for name in self._edited or self._change.edited)
-            detail = f"routes and access lists are not followed in a network with more than {self._excess}"
+            detail = f"routes and access lists are not checked in a network with more than {self._excess}"
             yield Consequence(Level.UNKNOWN, Effect.NOT_MODELLED, causes[0].device, causes=causes, detail=detail)
             return
 
@@ -226,8 +226,10 @@ class RouteJudge:
 
         address = format_address(min(new))
         blamed = [device] if device in self._change.edited else self._edited or self._change.edited
-        causes = tuple(Cause(Fault.OTHER, name, detail=f"makes {device} ask from {address}") for name in blamed)
-        return Loss(Level.UNKNOWN, causes, f"they may not know the address {address}", remedy=_SETTLE_SOURCE)
+        causes = tuple(
+            Cause(Fault.OTHER, name, detail=f"makes {device} send its requests from {address}") for name in blamed
+        )
+        return Loss(Level.UNKNOWN, causes, f"the servers may not know the address {address}", remedy=_SETTLE_SOURCE)
 
 
 def _is_lesser_loss(item: Consequence) -> bool:

@@ -156,7 +156,7 @@ def _describe_doubt(own: Speaker, peer: Speaker) -> str:
     """Say why routes may not pass between two neighbors, by a setting of `own`; "" if nothing there is in the way."""
     process = own.instance.process
     if process.restriction:
-        return f"{own.attachment.device} has {process.restriction}, which is not computed"
+        return f"{own.attachment.device} has {process.restriction}, which gitops-ctl does not evaluate"
     if own.may_be_exempt:
         return f"the data does not show whether {own} is passive"
     return describe_failing_start(own, peer)

@@ -143,9 +143,7 @@ class OutsideRoutes:
                 hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE)
                 yield prefix, Route(distance or process.external_distance, process.name, (hop,))
             elif distance <= process.external_distance:
-                doubt = (
-                    f"{speaker} may get a route to {prefix} from a neighbor that is not managed, behind a better one"
-                )
+                doubt = f"{speaker} may get a route to {prefix} from a neighbor that is not managed, hidden by a better route"
                 hop = Hop(speaker.attachment, end=PathEnd.OUTSIDE, doubt=doubt, evidence=Evidence.EXPECTED)
                 yield prefix, Route(max(distance, process.distance), process.name, (hop,), doubt)
 

@@ -16,7 +16,7 @@ def check_policies(device: str, policies: Iterable[RoutePolicy], prefix: Prefix)
         if True not in results:
             return None
         if False in results:
-            doubt = f"{device} has the {policy.name}, which is not computed"
+            doubt = f"{device} has the {policy.name}, which gitops-ctl does not evaluate"
     return doubt
 
 

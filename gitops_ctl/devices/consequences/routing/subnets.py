@@ -21,7 +21,7 @@ from gitops_ctl.devices.consequences.routing.verdicts import Loss, Need, judge_n
 from gitops_ctl.devices.model.interfaces import shorten_interface
 
 _LEAVING: Final = (Effect.TRAFFIC_LOST, Effect.ROUTE_OUT_LOST)
-_SETTLE_GATEWAY: Final = "first make the other gateway the active one, or check it on the switch and consent"
+_SETTLE_GATEWAY: Final = "first make the other gateway the active one, or review the change yourself and consent"
 _SETTLE_LIST: Final = "permit these hosts in the list, or consent"
 _SETTLE_EXIT: Final = "keep a route to that router, or consent if the default route leads there too"
 
@@ -228,7 +228,9 @@ class _SubnetJudge:
             return None
         is_by_lists = all(cause.fault == Fault.LIST_DENIES for cause in loss.causes)
         if loss.needs_consent and is_by_lists and loss.is_aimed:
-            return loss._replace(level=Level.RISK, doubt="the entry names its destinations, so that may be meant")
+            return loss._replace(
+                level=Level.RISK, doubt="the entry names its destinations, so the loss may be intended"
+            )
         return loss
 
     def _judge_internet(self) -> Loss | None:

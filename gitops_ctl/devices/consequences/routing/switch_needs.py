@@ -154,7 +154,7 @@ class SwitchNeeds:
             next_hop = _find_next_hop(switch, vrf, service.peer)
         own = next((item for item in attachments if item.has_subnet_of(next_hop)), None)
         if own is None:
-            return Outcome(is_possible=True, doubt=f"the way of {device} out of its subnet is not known")
+            return Outcome(is_possible=True, doubt=f"it is not known how {device} reaches other subnets")
 
         address = own.addresses[0]
         gateways = tuple(item for item in self._state.segments.find_peers(own) if next_hop in item.addresses)

@@ -88,7 +88,9 @@ class RouteTables:
             for prefix in instance.process.networks:
                 self.origins[prefix].append(Origin(instance, ""))
             for prefix in instance.process.summaries:
-                doubt = f"{instance.router.device} has {instance.process.restriction}, which is not computed"
+                doubt = (
+                    f"{instance.router.device} has {instance.process.restriction}, which gitops-ctl does not evaluate"
+                )
                 self.origins[prefix].append(Origin(instance, None, doubt))
 
         self.prefixes = {*segments.by_subnet, *self.static_routes, *self.origins, *outside.routes, DEFAULT_ROUTE}
@@ -228,7 +230,11 @@ class RouteTables:
         filters = [process.redistributed[source] for source in sources if source in process.redistributed]
         if not filters:
             return None
-        return f"{instance.router.device} has a route map, which is not computed" if all(filters) else route.doubt
+        return (
+            f"{instance.router.device} has a route map, which gitops-ctl does not evaluate"
+            if all(filters)
+            else route.doubt
+        )
 
     def _learn(self, origins: tuple[Origin, ...]) -> Mapping[Router, Sequence[Route]]:
         if origins not in self._learned:
@@ -265,7 +271,7 @@ class RouteTables:
             return None
 
         if static.is_tracked:
-            doubt = f"{router.device} has a tracked route, which is not computed"
+            doubt = f"{router.device} has a tracked route, which gitops-ctl does not evaluate"
             return Route(static.distance, STATIC, tuple(replace(hop, doubt=doubt) for hop in hops), doubt)
         return Route(static.distance, STATIC, hops, hops[0].doubt if all(hop.doubt for hop in hops) else "")
 
@@ -276,7 +282,7 @@ class RouteTables:
         if uncomputed := static.uncomputed or self._name_unknown_interface(router, static.interface):
             # The router of a provider's lease knows no more of the inner subnets than a firewall does.
             leads_out = static.is_leased and self._segments.leases_from_outside(router)
-            doubt = f"{router.device} has {uncomputed}, which is not computed"
+            doubt = f"{router.device} has {uncomputed}, which gitops-ctl does not evaluate"
             yield Hop(end=PathEnd.OUTSIDE if leads_out else PathEnd.UNKNOWN, doubt=doubt)
             return
 
@@ -392,7 +398,7 @@ class RouteTables:
         routes: dict[Router, list[Route]] = defaultdict(list)
         for router in self._segments.by_router:
             if name := self._segments.network.switches[router.device].forwarding.other_routes:
-                doubt = f"{router.device} has {name}, which is not computed"
+                doubt = f"{router.device} has {name}, which gitops-ctl does not evaluate"
                 routes[router].append(Route(BGP_DISTANCE, name, (Hop(end=PathEnd.UNKNOWN, doubt=doubt),), doubt))
 
         origins = []
@@ -405,7 +411,9 @@ class RouteTables:
 
         for instance in self._neighbors.instances:
             if name := instance.process.addition:
-                origins.append(Origin(instance, None, f"{instance.router.device} has {name}, which is not computed"))
+                origins.append(
+                    Origin(instance, None, f"{instance.router.device} has {name}, which gitops-ctl does not evaluate")
+                )
 
         # Such a route may also be redistributed, or make a router originate the default route.
         own = _PrefixRoutes(routes, self._learn(tuple(origins)))
@@ -424,7 +432,7 @@ class RouteTables:
 def _doubt_default(instance: Instance) -> str:
     """Return why a process may not announce the default route that it is told to originate."""
     is_filtered = instance.process.filters_default
-    return f"{instance.router.device} has a route map, which is not computed" if is_filtered else ""
+    return f"{instance.router.device} has a route map, which gitops-ctl does not evaluate" if is_filtered else ""
 
 
 def _weigh(route: Route, evidence: Evidence) -> Route:

@@ -11,7 +11,7 @@ from gitops_ctl.devices.consequences.routing.host_needs import Servers
 from gitops_ctl.devices.consequences.routing.summary import format_address
 
 _NAMED_DROPS: Final = 4
-_SETTLE_ROUTE: Final = "keep a route or a permit that does not depend on it, or check it on the switch and consent"
+_SETTLE_ROUTE: Final = "keep another route or permit that is known to work, or review the change yourself and consent"
 
 
 class Loss(NamedTuple):

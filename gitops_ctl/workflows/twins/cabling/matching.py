@@ -107,15 +107,13 @@ def _match_routings(
             routings[name] = join_routings(earlier, routing)
             if have_other_tables(earlier, routing):
                 contradicted.add(name)
-                message = (
-                    f"another file has other routes of {name}, so none of them settles a doubt; remove the older one"
-                )
+                message = f"another file has other routes of {name}, so none of them can clear an `unknown`; remove the older one"
                 problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
         else:
             message = "it is not clear whose routes these are; start the file's name with the host name"
             problems.append(CablingProblem(file, 1, ProblemKind.NO_TWIN, message))
         if routing.routes and not routing.whole_tables:
-            message = "these routes are a part of a table or are damaged, so they settle no doubt; save all of `show ip route`"
+            message = "these routes are a part of a table or are damaged, so they cannot clear an `unknown`; save all of `show ip route`"
             problems.append(CablingProblem(file, 1, ProblemKind.UNREADABLE, message))
     return {name: routing for name, routing in routings.items() if name not in contradicted}
 

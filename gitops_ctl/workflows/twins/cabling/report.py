@@ -26,7 +26,7 @@ def describe_cabling(twins: Sequence[TwinPorts], cabling: TwinCabling) -> Iterat
         yield f"  No backup, so taken for a switch or router that is not managed: {format_list(sorted(set(routers)))}"
 
     if alone := list_uncabled(twins, cabling):
-        yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a switch off is only a doubt."
+        yield f"  No cable is known for {format_list(alone)}, so a change that cuts such a switch off shows only as `unknown`."
         cut_off = [twin.name for twin in twins if twin.is_cut_off]
         if cut_off and any(item.reason is ProblemKind.NO_PORT for item in cabling.problems):
             yield f"  Save the whole text of {format_list(cut_off)} again, since a cable needs its ports in the backups."

@@ -140,7 +140,8 @@ class NetworkCheck:
         """Return a cause for which the change is sent again. It is neither proven nor known to be at fault."""
         self.result = None
         others = format_list(sorted(other.device for other in suspects))
-        message = f"{format_list(losses)}; the write of {others} is the likelier cause, so this one is sent after it"
+        verdict = f"the write of {others} is the likelier cause, so this change is sent again after that write"
+        message = f"{format_list(losses)}; {verdict}"
         return TransactionReason.INTERRUPTED, self.hide_secrets(message)
 
     def _list_slow_timers(self) -> list[str]:

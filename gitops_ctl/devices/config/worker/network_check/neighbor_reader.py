@@ -100,7 +100,7 @@ async def _read_state(session: object, needs: Sequence[RouteNeed]) -> NeighborAn
 async def _read_keepalive(session: object) -> NeighborAnswer:
     """Show that a held session lives. A device that is already gone must not count as cut off later."""
     if not isinstance(session, KeepaliveSession):
-        return NeighborAnswer(has_login=False, problem="its session takes no request without effect")
+        return NeighborAnswer(has_login=False, problem="its driver cannot test an open session")
     await session.send_keepalive()
     return NeighborAnswer(has_login=True)
 
