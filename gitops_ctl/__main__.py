@@ -6,12 +6,21 @@ import os
 import signal
 import sys
 
+from gitops_ctl.core.system.lazy_imports import make_imports_lazy
+
 _INTERRUPTED = 130
 _TERMINATED = 143
 _WITHOUT_COLLECTOR = ("check", "commit", "plan", "ticket")
 """These pause the garbage collector for their work. Resumed, it would search all that they built just before they end."""
 _RARE_COLLECTIONS = (200_000, 50, 100)
-"""For `try`, which may read many switches. By default, the collector would search their data again and again."""
+"""By default, the collector would search the modules, and the data of many switches, again and again."""
+_SHORT_COMMANDS = (
+    *("check", "commit", "plan", "ticket", "verify"),
+    *("events", "explain", "follow", "history", "search", "status"),
+    *("consent", "pause", "reconcile", "resume", "review", "trust"),
+)
+"""These import lazily. Add no command that logs in to switches: its threads must start after lxml is loaded, see
+`core.threads`. Add no server either: an upgrade could replace the modules that it has yet to load."""
 
 
 def main() -> None:
@@ -23,10 +32,7 @@ def main() -> None:
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.encoding == "ascii":
         # A locale without a character set; documents, JSON and XML are UTF-8.
         sys.stdout.reconfigure(encoding="utf-8")
-    if sys.argv[1:] and sys.argv[1] in _WITHOUT_COLLECTOR:
-        gc.disable()
-    elif sys.argv[1:2] == ["try"]:
-        gc.set_threshold(*_RARE_COLLECTIONS)
+    _tune_interpreter(sys.argv[1:])
 
     try:
         from gitops_ctl.cli.main import run  # noqa: PLC0415 - a tenth of a second, in which somebody may give up
@@ -36,6 +42,17 @@ def main() -> None:
         code = _INTERRUPTED
     gc.freeze()  # the interpreter would search everything for garbage, several times, on its way out
     sys.exit(code)
+
+
+def _tune_interpreter(arguments: list[str]) -> None:
+    command = arguments[0] if arguments else ""
+    is_short = command in _SHORT_COMMANDS or arguments[:2] == ["nac", "resolve"]
+    if is_short:
+        make_imports_lazy()
+    if command in _WITHOUT_COLLECTOR:
+        gc.disable()
+    elif is_short or command == "try":
+        gc.set_threshold(*_RARE_COLLECTIONS)
 
 
 if __name__ == "__main__":

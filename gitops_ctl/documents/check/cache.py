@@ -8,6 +8,7 @@ import hashlib
 import os
 import tempfile
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -131,6 +132,7 @@ def get_cache_directory() -> Path:
     return (Path(base) if base.startswith("/") else Path.home() / ".cache") / "gitops-ctl"
 
 
+@cache
 def compute_program_key() -> str:
     """Return a key that changes with the version and with any edit to the validation code."""
     stamps = []

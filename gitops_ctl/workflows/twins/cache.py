@@ -9,7 +9,6 @@ from typing import Final
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, get_cache_directory
 
 _MAX_AGE_NS: Final = 30 * 24 * 3600 * 10**9
-_get_program_key: Final = cache(compute_program_key)
 
 
 class CacheEntry:
@@ -20,7 +19,7 @@ class CacheEntry:
     """
 
     def __init__(self, *content: object) -> None:
-        digest = hashlib.sha256(repr((_get_program_key(), content)).encode()).hexdigest()
+        digest = hashlib.sha256(repr((compute_program_key(), content)).encode()).hexdigest()
         self._directory = get_cache_directory() / "check" / "backups"
         self._file = CheckCache(Path(digest), directory=self._directory)
 
