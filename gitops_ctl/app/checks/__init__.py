@@ -1,6 +1,6 @@
 """The child processes in which the manager checks what a repository contains, with the rules of all domains.
 
-`pull_request` checks one pull request, and `stale_files` the resolved files of one commit. `git/source` starts them.
+`pull_request` checks one pull request, and `spare` is started ahead of one. `git/source` starts them.
 """
 
 from gitops_ctl.core.system.imports import import_without

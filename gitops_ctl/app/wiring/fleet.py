@@ -23,7 +23,8 @@ from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.controller import RolloutController, RolloutOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
-from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
+from gitops_ctl.git.source.resolved_files import StaleSandbox
+from gitops_ctl.git.source.stale_request import StaleRequest
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
 from gitops_ctl.trust.provenance import AcceptedRevision

@@ -12,7 +12,7 @@ from gitops_ctl.kube.runtime.events import Emit, EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
-STALE_CHECK_MODULE = "gitops_ctl.app.checks.stale_files"
+STALE_CHECK_MODULE = "gitops_ctl.app.stale_files.child"
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,48 +27,12 @@ from gitops_ctl.core.sandbox.child import start_child
 from gitops_ctl.git.forge.file_edits import Resolve
 from gitops_ctl.git.source.checks.child_limits import CHECK_VARIABLES, MEMORY_BYTES
 from gitops_ctl.git.source.model import GitSourceReason
+from gitops_ctl.git.source.stale_request import MAX_CACHE_BYTES, StaleReport, StaleRequest
 
-MAX_CACHE_BYTES: Final = 4 * 2**20
 _MAX_REPORT_BYTES: Final = 3 * MAX_CACHE_BYTES
 _MAX_RESOLVE_BYTES: Final = 64 * 2**20
 
 log = structlog.get_logger(__name__)
-
-
-@dataclass(frozen=True, slots=True)
-class StaleRequest:
-    """A request to find the files in a commit that no longer match the Network as Code data they were generated from.
-
-    `repository` is the path of a clone. `cache` comes from the source's last report, so that only changed devices are
-    resolved.
-
-    With `held_files`, it asks instead which commits had changed the data of those files before `commit` resolved it.
-    `held_interfaces` are where the outages of that change have their causes.
-
-    With `plans_resolve`, it asks for the new content of the stale files.
-    """
-
-    repository: str
-    commit: str
-    cache: str = ""
-    held_files: tuple[str, ...] = ()
-    held_interfaces: tuple[str, ...] = ()
-    plans_resolve: bool = False
-
-
-@dataclass(frozen=True, slots=True)
-class StaleReport:
-    """The result of a check for stale generated files: one message for each directory that has any.
-
-    `cache` is opaque to the manager, which passes it to the next check. `configs` names the stale configurations.
-    `data_commits` answers a request with `held_files`, and `resolve` one with `plans_resolve`.
-    """
-
-    messages: tuple[str, ...]
-    cache: str = ""
-    configs: tuple[str, ...] = ()
-    data_commits: tuple[str, ...] = ()
-    resolve: Resolve | None = None
 
 
 FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | None]]

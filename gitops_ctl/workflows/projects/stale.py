@@ -13,7 +13,6 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_source, format_resolve_command
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import Origin
-from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.workflows.projects.resolve import plan_update
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache, open_resolve_cache
 from gitops_ctl.workflows.projects.trees import (
@@ -72,6 +71,8 @@ def find_stale_in_checkout(checkout: Path) -> list[StaleDirectory]:
 
 def find_stale_in_commit(checkout: Path, revision: str) -> list[StaleDirectory]:
     """Return the directories whose resolved files do not match their data in one commit of a checkout."""
+    from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415 - it loads the verifier and its cryptography
+
     with open_checkout(checkout) as opened, open_resolve_cache(opened.path) as cache:
         return find_stale_in_tree(open_commit_tree(opened.store, opened.commit(revision)), cache)
 

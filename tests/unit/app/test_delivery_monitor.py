@@ -34,8 +34,8 @@ from gitops_ctl.git.source.checks.commit_results import list_reported_commits
 from gitops_ctl.git.source.checks.commit_status import CONTEXT
 from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
 from gitops_ctl.git.source.delivery import build_waiting_condition, select_condition
-from gitops_ctl.git.source.resolved_files import StaleReport
 from gitops_ctl.git.source.restore import parse_snapshot
+from gitops_ctl.git.source.stale_request import StaleReport
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.kube.resources import DEVICE, NETWORK_CONTROLLER_CONFIG, ROLLOUT
 from gitops_ctl.network_controllers.document_digest import digest_sections

@@ -13,7 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.git.source.checks.publisher import ChecksDependencies
 from gitops_ctl.git.source.delivery import Delivery
-from gitops_ctl.git.source.resolved_files import StaleRequest
+from gitops_ctl.git.source.stale_request import StaleRequest
 
 _KNOWN_COMMITS: Final = 200
 _UNCHECKED: Final = Delivery("pending", f"accepted; {RESOLVED_FILES_UNCHECKED}")

@@ -22,9 +22,9 @@ import structlog
 
 from gitops_ctl.api.names import CONFIG_GROUP, ENV_PACKED_STORAGE, HISTORY_LOCAL, PACKED_KEY
 from gitops_ctl.app import device_worker
-from gitops_ctl.app.checks.stale_files import check_commit
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
+from gitops_ctl.app.stale_files.check import check_commit
 from gitops_ctl.cli import main
 from gitops_ctl.cli.commands import diagnose, pause
 from gitops_ctl.cli.onboard.system import TargetSystem

@@ -26,7 +26,8 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
-from gitops_ctl.git.source.resolved_files import FindStaleFiles, StaleReport, StaleRequest
+from gitops_ctl.git.source.resolved_files import FindStaleFiles
+from gitops_ctl.git.source.stale_request import StaleReport, StaleRequest
 from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
 from gitops_ctl.git.source.verify import has_commits
 from gitops_ctl.jobs.repository import summarize_object

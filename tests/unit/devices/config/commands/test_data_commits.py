@@ -13,7 +13,8 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.outages import data_commits
 from gitops_ctl.devices.config.outages.data_commits import DataCommits, SuspectCommit
 from gitops_ctl.git.source.checks.messages import format_comment
-from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
+from gitops_ctl.git.source.resolved_files import StaleSandbox
+from gitops_ctl.git.source.stale_request import StaleRequest
 from gitops_ctl.workflows.changes.data_commits import find_data_commits
 from gitops_ctl.workflows.projects.resolve_cache import ResolveCache
 from tests.support.devices.config.nac_checkout import PROJECT

@@ -7,11 +7,12 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.app.checks import pull_request
-from gitops_ctl.app.checks.stale_files import check_commit
+from gitops_ctl.app.stale_files.check import check_commit
 from gitops_ctl.app.wiring.shared import STALE_CHECK_MODULE
 from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.git.source.checks.check import check_pull
-from gitops_ctl.git.source.resolved_files import StaleRequest, StaleSandbox
+from gitops_ctl.git.source.resolved_files import StaleSandbox
+from gitops_ctl.git.source.stale_request import StaleRequest
 from gitops_ctl.workflows.checkout.cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.workflows.projects import resolve
 from gitops_ctl.workflows.projects.resolve_cache import is_checkout_unchanged

@@ -3,12 +3,12 @@
 import pytest
 
 from gitops_ctl.api.names import RESOLVED_FILES_STALE
-from gitops_ctl.app.checks.stale_files import check_commit
+from gitops_ctl.app.stale_files.check import check_commit
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.edit.editor import SpliceRefused
 from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.proposal.resolve import write_resolved
-from gitops_ctl.git.source.resolved_files import StaleRequest
+from gitops_ctl.git.source.stale_request import StaleRequest
 from gitops_ctl.trust.signatures.signing import load_signer
 from gitops_ctl.trust.verify.completion_trailer import format_trailers
 from tests.support.git.forge.fake import FakeForge
