@@ -39,6 +39,12 @@ def test_a_short_command_gives_the_same_result_with_fewer_modules(run, tmp_path)
     assert lazy_modules < eager_modules
 
 
+def test_a_template_is_rendered_with_lazy_imports(run):
+    start = "from gitops_ctl.core.system.lazy_imports import make_imports_lazy; make_imports_lazy()"
+    result, mode, _ = run(f"{start}; import jinja2; print(jinja2.Template('{{{{ 6 * 7 }}}}').render())")
+    assert (result, mode) == ("42\n", "all")
+
+
 @pytest.mark.parametrize("command", ["manager", "worker", "onboard", "nac import"])
 def test_a_server_and_a_command_that_logs_in_to_switches_import_at_their_start(run, command):
     _, mode, _ = run(AS_INSTALLED, *command.split(), "--help")

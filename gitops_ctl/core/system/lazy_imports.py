@@ -15,6 +15,8 @@ def make_imports_lazy() -> None:
         sys.set_lazy_imports("all")
 
 
-def _is_lazy(importer: str, imported: str, _names: tuple[str, ...] | None) -> bool:
+def _is_lazy(importer: str | None, imported: str, _names: tuple[str, ...] | None) -> bool:
+    if importer is None:  # code outside a module, such as a compiled template
+        return False
     is_ours = importer.startswith("gitops_ctl.") and not importer.startswith(_EAGER_IMPORTERS)
     return is_ours and imported != _EAGER_LIBRARY
