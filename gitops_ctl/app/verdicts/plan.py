@@ -7,7 +7,7 @@ import math
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
-from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS
+from gitops_ctl.devices.config.grant_reasons import SLOT_REASONS, GrantReason
 from gitops_ctl.jobs.judgement import Verdict
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 
@@ -45,11 +45,13 @@ def _plan_device_delay_s(config: JsonObject, verdict: Verdict, *, is_current: bo
 
 
 def _awaits_grant(obj: JsonObject) -> bool:
-    """Return True for a device configuration that gets a grant soon: for its new spec, or to end its slot."""
+    """Return True for a device configuration that gets a grant soon: for its new spec, or `Completed`."""
     if get_str(obj, "kind") not in DEVICE_CONFIGS:
         return False
     grant = get_object(obj, "status", "grant")
-    return get_int(grant, "generation") != get_int(obj, "metadata", "generation") or _has_slot(obj)
+    if get_int(grant, "generation") != get_int(obj, "metadata", "generation"):
+        return True
+    return _has_slot(obj) or get_str(grant, "reason") == GrantReason.NO_CHANGES
 
 
 def _has_slot(config: JsonObject) -> bool:

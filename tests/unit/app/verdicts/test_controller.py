@@ -324,6 +324,20 @@ def test_the_verdict_of_a_switch_with_a_slot_is_at_most_15_seconds_behind(run, r
     run([granted], steps)
 
 
+def test_the_verdict_of_a_switch_that_needed_no_write_waits_for_its_last_grant_but_not_for_long(run):
+    adopted = an_object("IOSXEConfig")
+    adopted["status"]["grant"]["reason"] = "NoChanges"
+
+    async def steps(manager):
+        manager.put(adopted)
+        await asyncio.sleep(5)
+        assert manager.read_columns(adopted)[0] != "True"
+        await asyncio.sleep(10)
+        assert manager.read_columns(adopted)[0] == "True"
+
+    run([a_config_with_grant("Granted", "NoChanges", "GrantPending")], steps)
+
+
 def test_a_switch_that_only_waits_for_its_turn_in_a_large_change_gets_no_write(run):
     waiting = a_config_with_grant("Granted", "Completed", "GrantPending", generation=1)
 
