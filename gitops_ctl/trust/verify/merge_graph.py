@@ -1,6 +1,7 @@
 """The merge structure of a history: which commits each first-parent merge brings in, and how."""
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -85,26 +86,28 @@ class MergeGraph:
         The commit must be an ancestor of the tip, or the tip itself.
 
         Raises:
-            NotFound: the commit is the pinned root or one of its ancestors.
+            NotFound: the commit is not above the pinned root, or the clone ends before its step is certain.
         """
-        order = list(self.mainline)
-        index = self.mainline.get(commit)
-        if index is None:
-            index = self._find_first_descendant(commit, order=order)
-        if index == 0:
+        tip = commit if commit in self.mainline else self._first_descendants.get(commit, self.root)
+        if tip == self.root:
             raise NotFound(f"{commit} is not above the pinned root", code=ErrorCode.HISTORY_UNAVAILABLE)
-        return self.get_step(order[index], first_parent=order[index - 1])
+        # An earlier step may reach the commit through one that the clone lacks. `get_step` raises if that is possible.
+        return self.get_step(tip, first_parent=self._store.links(tip).parents[0])
 
-    def _find_first_descendant(self, commit: str, *, order: Sequence[str]) -> int:
-        low = 0
-        high = len(order) - 1
-        while low < high:
-            middle = (low + high) // 2
-            if is_ancestor(self._store, commit, order[middle]):
-                high = middle
-            else:
-                low = middle + 1
-        return low
+    @cached_property
+    def _first_descendants(self) -> Mapping[str, str]:
+        """For each ancestor of the tip, the oldest first-parent commit that reaches it in the clone."""
+        found: dict[str, str] = {}
+        for tip in self.mainline:
+            pending = [tip]
+            while pending:
+                commit = pending.pop()
+                if commit in found:
+                    continue
+                found[commit] = tip
+                with suppress(NotFound):
+                    pending += self._store.links(commit).parents
+        return found
 
     def _build_merge_step(self, tip: str, *, first_parent: str) -> MainlineStep:
         commits = list_commits_between(self._store, first_parent, tip)

@@ -2,7 +2,6 @@
 
 import random
 from contextlib import suppress
-from types import SimpleNamespace
 
 import pytest
 
@@ -17,6 +16,7 @@ from gitops_ctl.core.repository.history import (
     list_reachable,
 )
 from gitops_ctl.core.repository.store import ObjectStore
+from tests.support.core.repository.graphs import ShallowHistory, build_random_parents, collect_ancestors
 from tests.support.core.repository.repositories import RepoBuilder
 
 pytestmark = pytest.mark.ci
@@ -165,23 +165,6 @@ def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
         assert is_ancestor(store, one, other) == (one in repo.git("rev-list", other).split())
 
 
-class ShallowHistory:
-    """Numbered commits, of which a clone has only some."""
-
-    def __init__(self, parents: dict[str, tuple[str, ...]], *, times: dict[str, int], held: set[str]) -> None:
-        self._links = {item: SimpleNamespace(parents=parents[item], time=times[item]) for item in held}
-        self.read: set[str] = set()
-
-    def contains(self, commit: str) -> bool:
-        return commit in self._links
-
-    def links(self, commit: str) -> SimpleNamespace:
-        if commit not in self._links:
-            raise NotFound(commit, code=ErrorCode.HISTORY_UNAVAILABLE)
-        self.read.add(commit)
-        return self._links[commit]
-
-
 def answer(question, store, *commits):
     try:
         return question(store, *commits)
@@ -238,16 +221,6 @@ def test_a_slow_clock_brings_no_older_commit_into_the_range_of_a_merge(repo, ope
     assert graph.names(result) == ["side", "merge"]
 
 
-def build_random_parents(dice: random.Random, count: int) -> dict[str, tuple[str, ...]]:
-    """A history with merges, criss-crosses, old branches and now and then a second root."""
-    parents: dict[str, tuple[str, ...]] = {}
-    for number in range(count):
-        near = list(parents)[-dice.choice((2, 4, 30)) :]
-        wanted = dice.choices((0, 1, 2, 3), weights=(1, 40, 20, 1))[0]
-        parents[str(number)] = tuple(dice.sample(near, min(len(near), wanted)))
-    return parents
-
-
 def list_clocks(dice: random.Random, names: list[str]) -> list[dict[str, int]]:
     """Right, equal, backward and random times, and right ones with a few that are far off."""
     return [
@@ -257,13 +230,6 @@ def list_clocks(dice: random.Random, names: list[str]) -> list[dict[str, int]]:
         {name: dice.randrange(1000) for name in names},
         {name: int(name) + dice.choices((0, -1000, 1000), weights=(15, 2, 1))[0] for name in names},
     ]
-
-
-def collect_ancestors(parents: dict[str, tuple[str, ...]]) -> dict[str, set[str]]:
-    reached: dict[str, set[str]] = {}
-    for name, own in parents.items():
-        reached[name] = {name}.union(*(reached[parent] for parent in own))
-    return reached
 
 
 def ask_all(store, old, new):
