@@ -201,8 +201,6 @@ class _Editor:
         They must be in the same document, at the same level of embedded YAML. Edits that touch the same lines are
         applied one by one.
         """
-        if self.file.read_only:
-            self.file = open_level(self.file.text)
         address = _get_address(edits[0])
         levels = _descend(self.file, address)
         planned = [_PlannedEdit(edit, self._plan_edit(levels[-1], edit, _get_address(edit))) for edit in edits]
@@ -217,8 +215,7 @@ class _Editor:
         changes = tuple(change for item in planned for change in item.step.changes)
         for level in reversed(levels[1:]):
             changes = level.lift_changes(changes)
-        # Verification compares only values, so the fast parser suffices. The next edit parses the text again.
-        changed = open_level(self.file.text.apply_changes(changes), read_only=True)
+        changed = open_level(self.file.text.apply_changes(changes))
         _require_only_changes(levels, _descend(changed, address), address=address, planned=planned)
         self.file = changed
         for item in planned:

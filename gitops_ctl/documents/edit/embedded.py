@@ -30,7 +30,7 @@ class YamlLevel:
     Attributes:
         line_offset: the number of file lines before its first line.
         block_range: its position in the enclosing text; None for the file itself.
-        read_only: use the fast parser, whose positions are not exact enough for editing.
+        read_only: also accept an embedded text that is too large to edit.
     """
 
     text: SpliceText
@@ -144,7 +144,7 @@ class YamlLevel:
 
 
 def open_level(text: SpliceText, *, read_only: bool = False) -> YamlLevel:
-    """Parse a file's text into YAML nodes with positions. Pass `read_only` for a faster parse if it is not edited.
+    """Parse a file's text into YAML nodes with positions. With `read_only`, it may be too large to edit.
 
     Raises:
         SpliceRefused: the text cannot be parsed.

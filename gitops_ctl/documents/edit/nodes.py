@@ -1,8 +1,4 @@
-"""Parse YAML into nodes with exact positions. Aliases, anchors, tags and styles are kept as written.
-
-Editing uses the pure-Python parser, because its positions count characters. It is extended to accept a tab before a
-comment, as other parsers do.
-"""
+"""Parse YAML into nodes with exact positions. Aliases, anchors, tags and styles are kept as written."""
 
 import sys
 from collections.abc import Iterator, Mapping
@@ -11,9 +7,6 @@ from typing import Final, Literal, NamedTuple, Protocol, TypeAlias
 
 import yaml
 from yaml._yaml import CParser
-from yaml.parser import Parser
-from yaml.reader import Reader
-from yaml.scanner import Scanner
 
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.edit.errors import SpliceRefused
@@ -21,7 +14,7 @@ from gitops_ctl.documents.edit.errors import SpliceRefused
 MERGE: Final = "<<"
 _MAX_DEPTH: Final = 100
 MAX_EDITABLE_NODES: Final = 100_000
-"""Maximum number of keys and values in an editable text. The exact parser reads about 20,000 per second."""
+"""Maximum number of keys and values in an editable text. Each edit parses the text again."""
 
 
 class _Mark(Protocol):
@@ -88,38 +81,21 @@ Shape: TypeAlias = tuple[object, ...]
 """A node without positions. Two texts are equivalent if their shapes are equal."""
 
 
-class _Parser(Reader, Scanner, Parser):
-    """PyYAML's parser, extended to accept tabs where they can only be whitespace."""
-
-    def __init__(self, text: str) -> None:
-        Reader.__init__(self, text)
-        Scanner.__init__(self)
-        Parser.__init__(self)
-
-    def scan_to_next_token(self) -> None:
-        super().scan_to_next_token()
-        while self.peek() == "\t" and (self.flow_level or not self.allow_simple_key):
-            self.forward()
-            super().scan_to_next_token()
-
-
 def read_nodes(text: str, *, line_offset: int = 0, read_only: bool = False) -> tuple[YamlNode, ...]:
     """Return the root node of each document. An empty document is an empty scalar.
 
     Args:
         line_offset: the number of file lines before this text, for error messages.
-        read_only: use libyaml, which is three times as fast, for a text that will not be edited.
+        read_only: also accept a text that is too large to edit.
 
     Raises:
         SpliceRefused: the text is not YAML, is a template, is nested too deeply, has a duplicate key, or is too large
             to edit.
     """
+    maximum = sys.maxsize if read_only else MAX_EDITABLE_NODES
     try:
         with pause_gc():
-            parser = CParser(text.encode()) if read_only else _Parser(text)
-            roots = _Builder(
-                parser, line_offset=line_offset, maximum=sys.maxsize if read_only else MAX_EDITABLE_NODES
-            ).read_documents()
+            roots = _Builder(CParser(text.encode()), line_offset=line_offset, maximum=maximum).read_documents()
     except yaml.YAMLError as error:
         raise _convert_yaml_error(error, text=text, line_offset=line_offset) from None
     except UnicodeDecodeError:
@@ -159,7 +135,7 @@ def _get_attributes(node: YamlNode) -> Shape:
 class _Builder:
     """Builds nodes from parser events."""
 
-    def __init__(self, parser: Parser | CParser, *, line_offset: int, maximum: int) -> None:
+    def __init__(self, parser: CParser, *, line_offset: int, maximum: int) -> None:
         self._parser = parser
         self._line_offset = line_offset
         self._maximum = maximum
@@ -224,7 +200,7 @@ class _Builder:
 
 
 def _to_position(mark: _Mark | None) -> TextPosition:
-    assert mark is not None, "the pure parser marks every event"
+    assert mark is not None, "the parser marks every event"
     return TextPosition(mark.line, mark.column)
 
 

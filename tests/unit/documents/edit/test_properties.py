@@ -13,7 +13,7 @@ from ruamel.yaml import YAML, YAMLError
 
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.documents.edit.editor import ABSENT, EmbeddedLocation, SpliceRefused, YamlEdit, read_value, splice
-from gitops_ctl.documents.edit.nodes import get_shape, read_nodes
+from gitops_ctl.documents.edit.nodes import read_nodes
 from gitops_ctl.documents.pointer import format_pointer
 from tests.support.documents.edit_samples import KEYS, yaml_texts
 from tests.support.runner.hypothesis_profiles import examples
@@ -236,16 +236,15 @@ def key_of(parent, step):
 
 @RUNS
 @given(yaml_texts())
-def test_the_quick_reader_sees_what_the_careful_one_sees(text):
-    """Texts that are only read are read by libyaml; the editor itself trusts the pure reader's marks alone."""
-    plain = text.removeprefix("\ufeff").replace("\r\n", "\n")
-    careful, quick = (read_nodes(plain, read_only=quickly) for quickly in (False, True))
-    seen = [
-        [(node.kind, node.start, node.value, node.style) for root in roots for node in root.walk()]
-        for roots in (careful, quick)
+def test_the_positions_of_scalars_count_characters_as_the_pure_python_parser_does(text):
+    plain = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\t", " ")
+    events = (event for event in yaml.parse(plain, yaml.BaseLoader) if isinstance(event, yaml.ScalarEvent))
+    expected = [
+        ((event.start_mark.line, event.start_mark.column), (event.end_mark.line, event.end_mark.column), event.value)
+        for event in events
     ]
-    assert seen[0] == seen[1]
-    assert [get_shape(root) for root in careful] == [get_shape(root) for root in quick]
+    scalars = (node for root in read_nodes(plain) for node in root.walk() if node.kind == "scalar")
+    assert [(node.start, node.end, node.value) for node in scalars] == expected
 
 
 @RUNS

@@ -19,6 +19,7 @@ KEY = "/kubeProxyReplacement"
         ("kubeProxyReplacement: false   # agreed", True, "kubeProxyReplacement: true   # agreed"),
         ("kubeProxyReplacement: false\t# after a tab", True, "kubeProxyReplacement: true\t# after a tab"),
         ("kubeProxyReplacement: false # with\ttab", True, "kubeProxyReplacement: true # with\ttab"),
+        ("{é😀: ü, kubeProxyReplacement: false, b: 1}", True, "{é😀: ü, kubeProxyReplacement: true, b: 1}"),
         ("kubeProxyReplacement:   'false'", True, "kubeProxyReplacement:   'true'"),
         ('kubeProxyReplacement: "false"', True, 'kubeProxyReplacement: "true"'),
         ('"kubeProxyReplacement": false', True, '"kubeProxyReplacement": true'),
