@@ -50,7 +50,7 @@ from gitops_ctl.documents.nac.secrets import build_env_marker
 from gitops_ctl.documents.nac.sections import DataSection
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.workflows.tickets.layers import DataPart, carry_change
-from gitops_ctl.workflows.tickets.rewriting import read_configuration, write_configuration
+from gitops_ctl.workflows.tickets.rewriting import edit_configuration
 from gitops_ctl.workflows.tickets.sections import TicketTargets
 
 Resolver = Callable[[Files, Collection[str] | None], ResolvedProject]
@@ -143,15 +143,15 @@ class TicketPlanner:
 
         for section in sections:
             text = self._edited.get(section.file, self._files[section.file])
+            change = partial(carry_change, before=before, after=after, adds=adds and section is sections[-1])
             try:
-                own = read_configuration(text, section)
-                wanted = carry_change(own, before, after, adds=adds and section is sections[-1])
-                if wanted != own:
-                    self._edited[section.file] = write_configuration(text, section, wanted)
+                edited = edit_configuration(text, section, change)
             except SpliceRefused as error:
                 message = f"the file cannot be edited in place: {error.message}"
                 hint = "nothing was changed; edit it by hand, with the YAML from `gitops-ctl explain -`"
                 raise Refused(message, code=ErrorCode.USAGE, subject=section.file, hint=hint) from None
+            if edited != text:
+                self._edited[section.file] = edited
 
     def _resolve_edited(self) -> ResolvedProject:
         project = self._resolve(self._edited, [build_object_name(name) for name in self._devices])

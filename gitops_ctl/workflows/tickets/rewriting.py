@@ -19,34 +19,36 @@ _ROUNDS: Final = 4
 _PLACEHOLDER: Final = re.compile(re.escape(build_env_placeholder("")) + r"(\S+)")
 
 
-def read_configuration(text: bytes, section: DataSection) -> JsonObject:
-    """Return the section's own data, with the marker of each `!env` reference."""
+def edit_configuration(text: bytes, section: DataSection, change: Callable[[JsonObject], JsonObject]) -> bytes:
+    """Return the text in which the section has what `change` makes of its own data. Raises SpliceRefused.
 
-    def mark(value: str) -> str:
-        found = _PLACEHOLDER.fullmatch(value)
-        return (found and build_env_marker(found[1])) or value
+    That data has the marker of each `!env` reference.
+    """
+    edited = hide_env_tags(text)
+    document, own = _read_own(edited, section)
+    present = _map_texts(own or {}, _mark_secret)
+    changed = change(present)
+    if changed == present:
+        return text
 
-    _, own = _read_own(hide_env_tags(text), section)
-    configuration: JsonObject = _map_texts(own or {}, mark)
-    return configuration
-
-
-def write_configuration(text: bytes, section: DataSection, configuration: JsonObject) -> bytes:
-    """Return the text in which the section has this data. Raises SpliceRefused."""
-
-    def hide(value: str) -> str:
-        key = find_secret_key(value)
-        return build_env_placeholder(key) if key else value
-
-    wanted = _map_texts(configuration, hide)
-    text = hide_env_tags(text)
+    wanted = _map_texts(changed, _hide_secret)
+    pointer = f"{section.pointer}/configuration"
     for _ in range(_ROUNDS):
-        document, own = _read_own(text, section)
+        edited = _apply(edited, list(_list_edits(document, pointer, (), own, wanted or None)))
+        document, own = _read_own(edited, section)
         if (own or {}) == wanted:
             break
-        pointer = f"{section.pointer}/configuration"
-        text = _apply(text, list(_list_edits(document, pointer, (), own, wanted or None)))
-    return restore_env_tags(text)
+    return restore_env_tags(edited)
+
+
+def _mark_secret(value: str) -> str:
+    found = _PLACEHOLDER.fullmatch(value)
+    return (found and build_env_marker(found[1])) or value
+
+
+def _hide_secret(value: str) -> str:
+    key = find_secret_key(value)
+    return build_env_placeholder(key) if key else value
 
 
 def _read_own(text: bytes, section: DataSection) -> tuple[int, Any]:
