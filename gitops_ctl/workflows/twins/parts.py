@@ -8,15 +8,17 @@ from typing import Any, Final
 import msgspec
 from lxml import etree
 
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.iosxe.config.importer import IMPORTER
-from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin, LookupResult
+from gitops_ctl.devices.drivers.iosxe.config.listing.spelling import respell
+from gitops_ctl.devices.drivers.iosxe.config.lookup.model import KeyOrigin, LineAnswer, LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import TypedLine
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine, compare_lines, list_public_words
 from gitops_ctl.devices.drivers.iosxe.config.text.masking import is_plain_word
 from gitops_ctl.devices.drivers.iosxe.config.tickets.explain import look_up_lines
-from gitops_ctl.devices.yang.tables.engine import validate_configuration
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, validate_configuration
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.workflows.twins.blocks import build_template, indent_lines
 from gitops_ctl.workflows.twins.cache import CacheEntry
@@ -96,15 +98,25 @@ def _read_template(
 
 def read_lines(lines: Sequence[TypedLine], profile: Profile, names: Sequence[str] = ()) -> PartReading:
     """Type the lines into an empty twin, and import its configuration."""
-    lookup = look_up_lines(lines, guesses_parents=False, profile=profile)
+    lookup = look_up_lines(lines, profile=profile)
     configuration = dict(lookup.configuration)
-    _drop_unsupported(configuration, profile)
-    native = render_seed(configuration, profile, invent_secrets(configuration, find_secrets(configuration), profile))
+    is_supported = True
+    try:
+        native = _render_twin(configuration, profile)
+    except InvalidConfiguration:
+        is_supported = False
+        _drop_unsupported(configuration, profile)
+        native = _render_twin(configuration, profile)
 
     root = etree.fromstring(native)
     own_names = list_public_words(root, profile)
-    left_out = compare_lines(lines, root, profile, lookup.lines, own_names.union(names))
     imported = import_resolvable(IMPORTER.parse(root, profile), profile)
+    # If the XML of an ACL gives its data back, then its listing is known to have the lines of that data.
+    is_whole_acl = configuration.keys() == {"access_lists"} and imported.configuration == configuration
+    if is_supported and is_whole_acl and all(map(_is_printed_alike, lookup.lines)):
+        left_out = []
+    else:
+        left_out = compare_lines(lines, root, profile, lookup.lines, own_names.union(names))
     return PartReading(
         configuration=configuration,
         native=native,
@@ -118,6 +130,17 @@ def read_lines(lines: Sequence[TypedLine], profile: Profile, names: Sequence[str
         is_exact=not (lookup.secrets or imported.unmapped or imported.partial_groups),
         is_understood=not left_out and all(answer.result is LookupResult.FOUND for answer in lookup.lines),
     )
+
+
+def _is_printed_alike(answer: LineAnswer) -> bool:
+    """Return True if a line has set a key, and a listing has it in this spelling."""
+    if answer.result is not LookupResult.FOUND:
+        return False
+    return answer.command in respell(answer.command, "".join(answer.places[0].parents))
+
+
+def _render_twin(configuration: JsonObject, profile: Profile) -> str:
+    return render_seed(configuration, profile, invent_secrets(configuration, find_secrets(configuration), profile))
 
 
 def _drop_unsupported(configuration: dict[str, Any], profile: Profile) -> None:

@@ -44,12 +44,18 @@ def _spell_operands(text: str, operands: Mapping[str, Mapping[int, str]]) -> tup
     numbered = []
     names: Mapping[int, str] = {}
     for word in text.split(" "):
-        number = next((number for number, name in names.items() if word in (name, str(number))), None)
+        number = _find_number(word, names) if names else None
         named.append(word if number is None else names[number])
         numbered.append(word if number is None else str(number))
         if number is None and not word.isdecimal():
             names = operands.get(word, {})
     return " ".join(named), " ".join(numbered)
+
+
+def _find_number(word: str, names: Mapping[int, str]) -> int | None:
+    if word.isdecimal():
+        return int(word) if word == str(int(word)) and int(word) in names else None
+    return next((number for number, name in names.items() if name == word), None)
 
 
 def list_typed_lines(command: Command, text: str) -> tuple[str, ...]:

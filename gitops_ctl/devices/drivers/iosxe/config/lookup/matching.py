@@ -35,7 +35,7 @@ _VLANS: Final = re.compile(r"[0-9]+(?: *[,-] *[0-9]+)*")
 _MAX_ITEMS: Final = 64
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # a line makes hundreds, and a frozen one takes three times as long
 class LineMatch:
     """The part of a line before `end` that fits a template. Only `secrets` has the value of a secret.
 
@@ -60,7 +60,7 @@ class LineMatch:
         return LineMatch(self.end, self.text, values, self.expanded, self.free_words, self.secrets)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class MatchStop:
     """Where a line stopped fitting a template, and the keyword or the key's value that had to follow."""
 

@@ -1,7 +1,7 @@
 """Finds the data for one line. It keeps only data that `check` accepts and that renders back to the line."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from typing import Final
@@ -31,6 +31,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.matching import (
 from gitops_ctl.devices.drivers.iosxe.config.lookup.options import is_valid_combination
 from gitops_ctl.devices.drivers.iosxe.config.lookup.pasted import MAX_LINE_LENGTH, REMOVED_REST
 from gitops_ctl.devices.drivers.iosxe.config.lookup.spellings import list_numbered, modernize
+from gitops_ctl.devices.drivers.iosxe.config.lookup.stand_ins import fill_values, replace_values
 
 _EXAMPLES: Final = {
     ("ethernets", "type"): "GigabitEthernet",
@@ -62,6 +63,7 @@ class Reading:
         assumed: values that the line does not give, and without which it has no effect.
         examples: the keys of `values` that are made up, because a parent line was not given.
         secrets: the words that `values` has redacted.
+        original, filled: for a copy, the reading of the line with stand-ins, and the value for each of those.
     """
 
     form: CommandForm
@@ -70,10 +72,15 @@ class Reading:
     assumed: KeyValues
     examples: tuple[KeyPath, ...]
     secrets: KeyValues = field(repr=False)
+    original: Reading | None = None
+    filled: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def key(self) -> str:
         return ".".join(self.form.line.path)
+
+    def build_assumed_data(self) -> JsonObject:
+        return build_data({**self.values, **self.assumed})
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,12 +142,19 @@ class _FormMatches:
 
 
 @lru_cache(maxsize=4096)  # a line is read to find its mode and again to apply it, and switches share most lines
-def search_line(text: str, parents: PlacedLine | None) -> LineSearch:
-    """Find the readings of a line below its parent lines, or in any place if `parents` is None. Do not change the result."""
+def search_line(text: str, parents: PlacedLine | None, *, may_copy: bool) -> LineSearch:
+    """Find the readings of a line below its parent lines, or in any place if `parents` is None. Do not change the result.
+
+    With `may_copy`, they may be copies of those of a like line. The caller must then validate and render their data.
+    """
     if problem := _find_text_problem(text):
         return LineSearch(rejected=[problem])
+    if may_copy:
+        copied = _copy_search((*parents, text)) if parents is not None else None
+        return copied or search_line(text, parents, may_copy=False)
     if parents and (port := _PORT.fullmatch(parents[0])) and port[2] != _ANY_PORT:
-        return _move_search(search_line(text, (port[1] + _ANY_PORT, *parents[1:])), parents[0], port[2])
+        search = search_line(text, (port[1] + _ANY_PORT, *parents[1:]), may_copy=False)
+        return _move_search(search, parents[0], port[2])
     matches = _match_forms(_select_forms(parents), text)
     search = LineSearch(stops=matches.stops)
     for form, found, is_head in matches.removals:
@@ -182,14 +196,40 @@ def _move_search(search: LineSearch, port: str, number: str) -> LineSearch:
     )
 
 
-def search_spellings(text: str, parents: PlacedLine | None, sequence: int) -> tuple[str, LineSearch]:
+def _copy_search(line: PlacedLine) -> LineSearch | None:
+    """Return the readings of an entry of a list from those of the line with stand-ins, or None if that is not plain."""
+    replaced, filled = replace_values(line)
+    if not filled:
+        return None
+    search = search_line(replaced[-1], replaced[:-1], may_copy=False)
+    # A reading that fails because of a stand-in may be the right one for the real value.
+    if len(search.readings) != 1 or any(word in problem for problem in search.rejected for word in filled):
+        return None
+
+    copies = []
+    for original in search.variants:
+        if original.line != replaced or original.secrets or original.assumed or original.form.is_mode:
+            return None
+        values = {path: tuple([fill_values(text, filled) for text in texts]) for path, texts in original.values.items()}
+        changed = [
+            (path, text) for path, texts in values.items() for text in texts if text not in original.values[path]
+        ]
+        if not all(accepts_value(path, text) and not find_key_shape(path).converter for path, text in changed):
+            return None
+        copies.append(Reading(original.form, line, values, {}, (), {}, original, filled))
+    return LineSearch(readings=copies[:1], variants=copies)
+
+
+def search_spellings(
+    text: str, parents: PlacedLine | None, sequence: int, *, may_copy: bool = False
+) -> tuple[str, LineSearch]:
     """Search for a line in each of its spellings. Return the one that fits best, and its result.
 
     An entry of a list that was typed without a number gets `sequence`.
     """
     misses = []
     for spelling in dict.fromkeys((text, modernize(text), *list_numbered(text, sequence))):
-        search = search_line(spelling, parents)
+        search = search_line(spelling, parents, may_copy=may_copy)
         if search.has_match:
             return spelling, search
         misses.append((spelling, search))

@@ -119,7 +119,7 @@ def _list_paths(lines: Sequence[TypedLine]) -> Iterator[_TypedPath]:
 def _look_up(lines: Sequence[TypedLine], paths: Iterable[_TypedPath]) -> Sequence[LineAnswer]:
     """Return the answers for these lines of a text and for their parents."""
     wanted = {line.number for path in paths for line in path}
-    return look_up_lines([line for line in lines if line.number in wanted], guesses_parents=False).lines
+    return look_up_lines([line for line in lines if line.number in wanted]).lines
 
 
 def _list_spellings(answers: Sequence[LineAnswer]) -> Iterator[LinePath]:

@@ -55,10 +55,12 @@ class DataConsole:
 
     Attributes:
         step: the record of the line that is being applied.
+        may_copy: the readings of a line may be copies, as in `search_line`.
     """
 
     def __init__(self, configuration: JsonObject, secrets: SecretNames | None, profile: DeviceProfile | None) -> None:
         self.step = Step(TypedLine(0, 0, ""))
+        self.may_copy = False
         self._editor = CommandEditor(configuration)
         self._secrets = secrets
         self._profile = profile
@@ -80,10 +82,12 @@ class DataConsole:
         text = effects.spell_password(text)
         command = strip_no(text)
         if not list_numbered(command, 0):
-            return search_spellings(text, parents, 0)
+            return search_spellings(text, parents, 0, may_copy=self.may_copy)
         sequence = self._get_entries(parents or ()).choose_sequence(command)
-        spelling, search = search_spellings(command, parents, sequence)
-        return (spelling, search) if command == text else (f"no {spelling}", search_line(f"no {spelling}", parents))
+        spelling, search = search_spellings(command, parents, sequence, may_copy=self.may_copy)
+        if command == text:
+            return spelling, search
+        return f"no {spelling}", search_line(f"no {spelling}", parents, may_copy=False)
 
     def accepts(self, text: str, parents: PlacedLine) -> bool:
         """Return True if a line is a command of this mode."""
@@ -166,8 +170,11 @@ class DataConsole:
                 apply(port)
         self.step.data_notes = notes  # that a member lacked the line is no news
 
-    def finish(self, steps: Sequence[Step]) -> None:
-        """Check what only the whole text decides, and drop the values that later lines have made needless."""
+    def finish(self, steps: Sequence[Step]) -> bool:
+        """Check what only the whole text decides, and drop the values that later lines have made needless.
+
+        Return True if the data has exactly the commands that the edits have expected.
+        """
         for mode, step in self._removed_modes.items():
             texts = (line.text for line in self._editor.walk_lines())
             if (dependent := effects.find_dependent(mode, texts)) and mode not in self._list_texts(()):
@@ -178,10 +185,14 @@ class DataConsole:
             if not lines or any(line.startswith("switchport mode ") for line in lines):
                 self._drop_switchport(port)
 
-        for line, owners in self._ledger.list_missing(self._editor.render_all()):
+        rendered = self._editor.render_all()
+        missing = list(self._ledger.list_missing(rendered))
+        is_exact = not missing and all(line.text in self._list_texts(line.parents) for line in rendered)
+        for line, owners in missing:
             for step in owners or filter(None, [find_nearest_step(steps, line.command.place)]):
                 step.problem = f"the data would not have `{line.text}` in the end; edit it by hand"
         self._vtys.rejoin()
+        return is_exact
 
     def _drop_switchport(self, port: PlacedLine) -> None:
         """Remove a `switchport` that nobody has typed. That takes back no line of the text."""
@@ -334,7 +345,7 @@ class DataConsole:
         removed = self._select(parents, change.removed)
         added = []
         for text in change.added:
-            if not (readings := search_line(text, parents).candidates):
+            if not (readings := search_line(text, parents, may_copy=self.may_copy).candidates):
                 raise LineRefused(
                     "no key exists for the line that results; send it with a CLI template", LookupResult.NO_KEY
                 )
@@ -431,7 +442,14 @@ class DataConsole:
         candidates = [self._prepare(reading) for reading in readings]
         if len(candidates) == 1:
             return candidates[0]
-        line = candidates[0].line
+        first = candidates[0]
+        # If the first one only adds new keys, no other can rank higher.
+        original = first.reading.original
+        is_supported_copy = original is not None and not _is_unsupported(build_new_line(original), self._profile)
+        if is_supported_copy and not replaced and self._editor.list_added_keys(first):
+            return first
+
+        line = first.line
         old = [*replaced, *filter(None, [self._editor.find_line(line.parents, line.name)])]
         keys = {key for item in old if not item.is_default for key in item.command.keys}
         others = {key for item in self._editor.list_lines_near(line) for key in item.command.keys} - keys
@@ -517,7 +535,7 @@ def _choose_removal(removals: Sequence[Removal]) -> Removal:
 @lru_cache(maxsize=1024)
 def _is_unsupported(new: NewLine, profile: DeviceProfile | None) -> bool:
     return profile is not None and any(
-        item.severity == "error" for item in validate_configuration(new.assumed, profile)
+        item.severity == "error" for item in validate_configuration(new.reading.build_assumed_data(), profile)
     )
 
 

@@ -2,10 +2,10 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from copy import deepcopy
-from dataclasses import dataclass
-from functools import lru_cache
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
 from itertools import takewhile
 from typing import Any, Final, cast
 
@@ -15,6 +15,7 @@ from gitops_ctl.devices.drivers.iosxe.config.lookup.data import DataMerger, Plac
 from gitops_ctl.devices.drivers.iosxe.config.lookup.lists import ALLOWED
 from gitops_ctl.devices.drivers.iosxe.config.lookup.model import LookupResult
 from gitops_ctl.devices.drivers.iosxe.config.lookup.readings import Reading
+from gitops_ctl.devices.drivers.iosxe.config.lookup.stand_ins import fill_values
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.drivers.iosxe.config.tickets.sections import build_all_commands
 from gitops_ctl.devices.yang.data.diff import diff_data
@@ -57,14 +58,17 @@ class DataLine:
         return self.text == f"{ALLOWED} all" and self.command.values[0].name == "mode"
 
 
-@dataclass(frozen=True, slots=True, eq=False)
+@dataclass(frozen=True, eq=False)
 class NewLine:
-    """A command to add, with its data. `assumed` is that data with the values without which it has no effect."""
+    """A command to add, and the reading that has its values."""
 
     line: DataLine
-    data: JsonObject
-    assumed: JsonObject
     reading: Reading
+
+    @cached_property
+    def alone(self) -> EditResult:
+        """What it does to empty data."""
+        return CommandEditor({}).edit((), [self])
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,12 +81,32 @@ class EditResult:
 
 @lru_cache(maxsize=4096)  # switches share most lines, and so their readings
 def build_new_line(reading: Reading) -> NewLine:
-    """Return the command and the data of a reading, whose values must hold its secrets or their references."""
-    assumed = build_data({**reading.values, **reading.assumed})
-    lines = _list_lines(build_commands(build_data_tree(TABLES, assumed)))
+    """Return the command of a reading, whose values must hold its secrets or their references."""
+    if reading.original:
+        return NewLine(_copy_line(build_new_line(reading.original).line, reading), reading)
+    lines = _list_lines(build_commands(build_data_tree(TABLES, reading.build_assumed_data())))
     if (line := next((line for line in lines if line.path == reading.line), None)) is None:
         raise LineRefused(_NOT_EXPRESSED)
-    return NewLine(line, build_data(reading.values), assumed, reading)
+    return NewLine(line, reading)
+
+
+def _copy_line(line: DataLine, reading: Reading) -> DataLine:
+    """Return a command that has stand-ins with the values of a reading."""
+    filled = reading.filled
+    old = line.command
+    values = []
+    for node, key in zip(old.values, _fill_keys([node.key for node in old.values], filled), strict=True):
+        items = tuple([fill_values(item, filled) for item in node.items])
+        values.append(DataNode(node.kind, node.name, key, node.pointer, items, is_name=node.is_name))
+    (place,) = _fill_keys([old.place], filled)
+    command = replace(old, text=reading.line[-1], undo=fill_values(old.undo, filled), values=values, place=place)
+    return DataLine(reading.line[:-1], (fill_values(line.name[0], filled), 0), command)
+
+
+def _fill_keys(keys: Sequence[DataKey], filled: Mapping[str, str]) -> list[DataKey]:
+    entries = {step for key in keys for step in key if "[" in step.text}
+    steps = {step: DataStep(fill_values(step.text, filled)) for step in entries}
+    return [tuple(map(steps.get, key, key, strict=True)) for key in keys]
 
 
 class CommandEditor:
@@ -95,6 +119,8 @@ class CommandEditor:
         self._merger = DataMerger(self.configuration)
         self._entries = _EntryIndex()
         self._last_view: _DataView | None = None
+        self._written: set[DataKey] = set()
+        """The entries and values that edits have brought, and that the data still has."""
         self._index(self.render_all())
 
     def render_all(self) -> Sequence[DataLine]:
@@ -128,6 +154,14 @@ class CommandEditor:
         Raises:
             LineRefused: the data cannot have exactly the resulting commands. It stays as it was.
         """
+        if not removed and len(added) == 1 and (keys := self.list_added_keys(added[0])):
+            # Its data is not rendered here. `DataConsole.finish` does that for all such commands at once.
+            self._merger.add(build_data(added[0].reading.values))
+            self._last_view = None
+            self._written.update(keys)
+            self._index([added[0].line])
+            return EditResult(keys, [added[0].line])
+
         removed = [item for line in removed for item in (line, *self.walk_lines(line.path))]
         scope = _find_scope([line.command.place for line in (*removed, *(new.line for new in added))])
         before = self._open_view(scope)
@@ -144,7 +178,31 @@ class CommandEditor:
             if not line.command.is_implied or (line.parents, line.name) in gone:
                 self._forget(line)
         self._index(after.lines)
-        return EditResult([change.steps for change in diff_data(before.tree, after.tree)], appeared)
+        changes = list(diff_data(before.tree, after.tree))
+        self._written.update(change.steps for change in changes)
+        self._written.difference_update(change.steps for change in changes if change.operation == "remove")
+        return EditResult([change.steps for change in changes], appeared)
+
+    def list_added_keys(self, new: NewLine) -> list[DataKey]:
+        """Return the keys of a copied command that only adds to data that began empty. For any other, return none."""
+        reading = new.reading
+        if not reading.original or self.find_line(new.line.parents, new.line.name):
+            return []
+
+        # Its modes must be there, and what it implies, such as `neighbor 192.0.2.1 activate`.
+        alone = build_new_line(reading.original).alone
+        for line in alone.appeared:
+            if line.path != reading.original.line:
+                *parents, text = (fill_values(part, reading.filled) for part in line.path)
+                if text not in self.get_texts(tuple(parents)):
+                    return []
+
+        # The keys below its place are its own. The others name its entry or its modes, and may be there.
+        keys = _fill_keys(alone.keys, reading.filled)
+        depth = len(new.line.command.place)
+        if "$each" not in new.line.command.rule and any(key in self._written for key in keys if key[depth:]):
+            return []
+        return [key for key in keys if key[depth:] or key not in self._written]
 
     def set_vtys(self, blocks: list[dict[str, Any]]) -> None:
         """Replace the blocks of the vty lines."""
@@ -176,13 +234,13 @@ class CommandEditor:
         kept = [line for line in kept if not line.command.is_implied or line.path in entered]
         before.delete(removed, kept, added)
         for new in added:
-            self._merger.add(deepcopy(new.data))
+            self._merger.add(build_data(new.reading.values))
         after = _DataView(self.configuration, before.scope, self._entries)
 
         # Assume further values only for a command that lacks them, as `switchport access vlan` does without a mode.
         if lacking := [new for new in added if not after.has_setting(new.line)]:
             for new in lacking:
-                self._merger.add(deepcopy(new.assumed))
+                self._merger.add(new.reading.build_assumed_data())
             after = _DataView(self.configuration, before.scope, self._entries)
         _require_exact(kept, [new.line for new in added], after)
         return after

@@ -57,7 +57,7 @@ def list_displaced(command: str, present: Collection[str]) -> list[str]:
             # `{0}` in a rule is what its pattern captured: a new limit for the voice VLAN displaces only that VLAN's
             # limit.
             other = re.compile(rule.displaced.format(*map(re.escape, found.groups())))
-            return [line for line in present if line != command and other.fullmatch(line)]
+            return [line for line in filter(other.fullmatch, present) if line != command]
     return []
 
 

@@ -30,18 +30,8 @@ def look_up_commands(text: str, *, guesses_parents: bool = True, profile: Device
     Raises:
         Refused: the text is too large.
     """
-    return look_up_lines(split_commands(text), guesses_parents=guesses_parents, profile=profile)
-
-
-def look_up_lines(
-    lines: Sequence[TypedLine], *, guesses_parents: bool, profile: DeviceProfile | None = None
-) -> CommandLookup:
-    """Do what `look_up_commands` does, for the commands of a text."""
-    walk, secrets, warnings = _walk_valid_lines(lines, profile, guesses_parents=guesses_parents)
+    walk, secrets, warnings = _walk_valid_lines(split_commands(text), profile, guesses_parents=guesses_parents)
     commands = tuple(format_commands(walk.configuration))
-    parents = {step.parents[:depth] for step in walk.steps if step.changed for depth in range(len(step.parents) + 1)}
-    answers = [_build_answer(step, secrets, parents) for step in walk.steps]
-
     asked = {text for step in walk.steps for text in (*step.parents, *step.commands)}
     further = [text for text in map(str.strip, commands) if text not in asked and not text.startswith("exit")]
     notes = [
@@ -49,17 +39,29 @@ def look_up_lines(
         *(f"This data also sets `{text}`." for text in further),
         *(f"{item.message}; {item.hint}" for item in warnings),
     ]
+    return replace(_build_lookup(walk, secrets), commands=commands, notes=tuple(dict.fromkeys(notes)))
+
+
+def look_up_lines(lines: Sequence[TypedLine], *, profile: DeviceProfile | None = None) -> CommandLookup:
+    """Return the data for the commands of a whole configuration, and their results, without `commands` and `notes`."""
+    walk, secrets, _warnings = _walk_valid_lines(lines, profile, guesses_parents=False)
+    return _build_lookup(walk, secrets)
+
+
+def _build_lookup(walk: WalkResult, secrets: SecretNames) -> CommandLookup:
+    parents = {step.parents[:depth] for step in walk.steps if step.changed for depth in range(len(step.parents) + 1)}
+    answers = [_build_answer(step, secrets, parents) for step in walk.steps]
     keys = (find_secret_key(str(leaf.value)) for leaf in walk_leaves(walk.configuration))
     return CommandLookup(
         # A line in a range that has no data is named once.
-        tuple(answer for answer, before in zip(answers, [None, *answers], strict=False) if answer != before),
-        walk.configuration,
-        commands,
-        tuple(dict.fromkeys(filter(None, keys))),
-        tuple(dict.fromkeys(notes)),
-        tuple(list_origins(walk.steps)),
-        tuple(_list_headers(walk.steps)),
-        walk.open_modes,
+        lines=tuple(answer for answer, before in zip(answers, [None, *answers], strict=False) if answer != before),
+        configuration=walk.configuration,
+        commands=(),
+        secrets=tuple(dict.fromkeys(filter(None, keys))),
+        notes=(),
+        origins=tuple(list_origins(walk.steps)),
+        headers=tuple(_list_headers(walk.steps)),
+        open_modes=walk.open_modes,
     )
 
 
@@ -68,21 +70,28 @@ def _walk_valid_lines(
 ) -> tuple[WalkResult, SecretNames, list[MappingDiagnostic]]:
     """Apply the lines, without those whose data `check` would refuse. Also return the warnings of `check`.
 
-    Only the whole text tells that, since a later line may give what an earlier one needs.
+    Only the whole text tells that, since a later line may give what an earlier one needs. The entries of
+    long lists are checked only as a part of the whole, unless that casts doubt on them.
     """
     refused: dict[int, str] = {}
+    trusted = {line.number for line in lines}
     while True:
         secrets = SecretNames(())
-        walk = walk_commands({}, lines, secrets, profile=profile, guesses_parents=guesses_parents, refused=refused)
+        walk = walk_commands(
+            {}, lines, secrets, profile=profile, guesses_parents=guesses_parents, refused=refused, trusted=trusted
+        )
         found = check_data(walk.configuration)
         errors = [item for item in found if item.severity == "error"]
         tree = build_data_tree(TABLES, walk.configuration if errors else {})
+        keys = [tree.find_by_pointer(error.pointer).key for error in errors]
+        if doubted := _find_doubted_lines(walk, keys):
+            trusted -= doubted
+            continue
 
         # A line that is not valid alone is the likelier cause.
         suspects = [step for step in walk.steps if step.changed and step.search and not step.search.variants]
         before = len(refused)
-        for error in errors:
-            key = tree.find_by_pointer(error.pointer).key
+        for error, key in zip(errors, keys, strict=True):
             near = [step for step in suspects if _find_owner(step.changed[0]) == _find_owner(key)]
             if step := find_nearest_step(near or walk.steps, key):
                 alone = step.search.rejected if step.search and near else ()
@@ -91,6 +100,20 @@ def _walk_valid_lines(
                 )
         if len(refused) == before:
             return walk, secrets, found
+
+
+def _find_doubted_lines(walk: WalkResult, wrong: Sequence[DataKey]) -> set[int]:
+    """Return the numbers of the copied lines that the whole data does not confirm. `wrong` has the keys of its errors."""
+    exact = set(wrong)
+    around = {key[:length] for key in wrong for length in range(1, len(key) + 1)}
+
+    def is_confirmed(step: Step) -> bool:
+        if not (walk.is_exact and step.changed) or step.problem or step.taken_back:
+            return False
+        mapping = step.changed[-1][:-1]
+        return mapping not in around and not any(mapping[:length] in exact for length in range(len(mapping)))
+
+    return {step.line.number for step in walk.steps if step.is_copy and not is_confirmed(step)}
 
 
 def _find_owner(key: DataKey) -> DataKey:

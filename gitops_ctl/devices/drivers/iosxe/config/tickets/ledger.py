@@ -53,6 +53,11 @@ class Step:
     changed: list[DataKey] = field(default_factory=list)
     taken_back: TypedLine | None = None
 
+    @property
+    def is_copy(self) -> bool:
+        """Its readings are copies, which were not checked by themselves."""
+        return self.search is not None and any(reading.original for reading in self.search.readings)
+
 
 class Ledger:
     """The lines that the data must have: those that it had, and the typed ones, until a step removes them."""

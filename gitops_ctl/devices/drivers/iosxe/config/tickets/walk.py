@@ -5,7 +5,7 @@ which lines are below one that cannot be read.
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
@@ -44,9 +44,11 @@ class WalkResult:
     configuration: JsonObject
     steps: Sequence[Step]
     open_modes: tuple[PlacedLine, ...]
+    is_exact: bool
+    """The data has exactly the commands that the steps have expected."""
 
 
-def walk_commands(
+def walk_commands(  # noqa: PLR0913 - all but three are optional
     configuration: JsonObject,
     lines: Sequence[TypedLine],
     secrets: SecretNames | None,
@@ -54,6 +56,7 @@ def walk_commands(
     profile: DeviceProfile | None = None,
     guesses_parents: bool = False,
     refused: Mapping[int, str] = _NO_RULES,
+    trusted: Container[int] = (),
 ) -> WalkResult:
     """Apply commands to a copy of the data. A line that cannot be applied changes nothing, and its step says why.
 
@@ -63,6 +66,8 @@ def walk_commands(
         profile: decides between keys that give one command in different releases.
         guesses_parents: a line without its parent gets the likeliest one.
         refused: by line number, why a line must not be applied.
+        trusted: the numbers of the lines whose readings may be copies. The data must be empty, and the caller checks
+            the result.
 
     Raises:
         Refused: there are too many commands.
@@ -71,9 +76,10 @@ def walk_commands(
     require_few_commands(sum(_count_commands(console, lines)))
     walk = _Walk(console, lines, guesses_parents=guesses_parents, refused=refused)
     for line, following in zip(lines, [*lines[1:], None], strict=False):
+        console.may_copy = line.number in trusted
         walk.enter(line, following)
-    console.finish(walk.steps)
-    return WalkResult(console.configuration, walk.steps, walk.list_open_modes())
+    is_exact = console.finish(walk.steps)
+    return WalkResult(console.configuration, walk.steps, walk.list_open_modes(), is_exact)
 
 
 def leaves_modes(line: TypedLine, modes: Sequence[PlacedLine]) -> bool:
