@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -72,6 +72,17 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
     count = processes if processes is not None else _count_processes()
     if count < 2 or len(paths) < _MIN_FILES_FOR_POOL:
         return _check_chunk(paths, inputs)
+
+    # The check of their data reads resolved files again. That is cheap only in the process that has seen them.
+    resolved = [path for path in paths if ANNOTATION_NAC_SOURCE.encode() in (inputs.root / path).read_bytes()]
+    reports = {report.path: report for report in _check_chunk(resolved, inputs)} if resolved else {}
+    others = [path for path in paths if path not in reports]
+    rest = _check_in_pool(others, inputs, count) if len(others) >= _MIN_FILES_FOR_POOL else _check_chunk(others, inputs)
+    reports |= {report.path: report for report in rest}
+    return [reports[path] for path in paths]
+
+
+def _check_in_pool(paths: Sequence[str], inputs: CheckInputs, count: int) -> list[FileReport]:
     size = -(-len(paths) // (count * _CHUNKS_PER_PROCESS))
     chunks = [paths[start : start + size] for start in range(0, len(paths), size)]
     # Most runs check only a few files, and importing these modules takes as long as checking ten.

@@ -18,7 +18,7 @@ from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.loader import Loaded, LoadLimits, load
+from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, load
 from gitops_ctl.documents.nac.conflicts import check_conflict, has_conflict, take_side
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import NacError, Origin, ResolvedDevice, ResolvedProject, build_problem
@@ -255,12 +255,17 @@ def _format_document(document: JsonObject, device: ResolvedDevice, *, has_spacin
 
 
 def read_resolved_files(
-    files: ProjectFiles, directory: str, problems: list[Diagnostic], *, kinds: Collection[str] = _DEVICE_KINDS
+    files: ProjectFiles,
+    directory: str,
+    problems: list[Diagnostic],
+    *,
+    kinds: Collection[str] = _DEVICE_KINDS,
+    documents: Iterable[Document] = (),
 ) -> Iterator[tuple[str, JsonObject, Loaded]]:
     """Yield each file in `directory` that `nac resolve` generated, of one of `kinds`: its path, object and parsed form.
 
     A file with errors is skipped, and they are appended to `problems`. An unreadable file raises NacError. A file
-    with a merge conflict is read with `take_side`.
+    with a merge conflict is read with `take_side`. A file that is nothing but one of `documents` is not parsed again.
     """
     contents = []
     unreadable = None
@@ -272,8 +277,13 @@ def read_resolved_files(
                     contents.append((path, data))
     except NacError as error:
         unreadable = error
-    processes = count_processes(sum(len(data) for _, data in contents) // _BYTES_PER_PROCESS)
-    for (path, data), loaded in zip(contents, map_slices(_parse_files, contents, processes=processes), strict=True):
+
+    parsed = {(item.file, item.text): Loaded((item,), ()) for item in documents if not item.base}
+    others = [file for file in contents if file not in parsed]
+    processes = count_processes(sum(len(data) for _, data in others) // _BYTES_PER_PROCESS)
+    parsed.update(zip(others, map_slices(_parse_files, others, processes=processes), strict=True))
+    for path, data in contents:
+        loaded = parsed[path, data]
         errors = check_conflict(data, file=path) or [problem for problem in loaded.problems if problem.is_error]
         objects = [item.tree for item in loaded.documents if find_source(path, item.tree, kinds=kinds) is not None]
         if objects and len(loaded.documents) > 1:
@@ -308,7 +318,7 @@ def _strip_data(source: str) -> str:
 
 
 @pause_gc()
-def plan_export(
+def plan_export(  # noqa: PLR0913 - the options are independent
     project: ResolvedProject,
     files: ProjectFiles,
     directory: str,
@@ -316,17 +326,18 @@ def plan_export(
     source: str,
     options: ExportOptions = ExportOptions(),
     has_moved: Callable[[str], bool] = lambda _: False,
+    documents: Iterable[Document] = (),
 ) -> ExportPlan:
     """Plan which device files in `directory` to create, change and remove, to match a project resolved without errors.
 
     Nothing is written. `source` is the path from that directory to the project. `has_moved` tells whether another such
-    path no longer exists, in which case this project takes over the files of its devices.
+    path no longer exists, in which case this project takes over the files of its devices. `documents` only save work.
     """
     plan = ExportPlan()
     desired = {device.object_name for device in project.devices}
     own: dict[str, tuple[str, JsonObject]] = {}
     try:
-        for path, obj, loaded in read_resolved_files(files, directory, plan.problems):
+        for path, obj, loaded in read_resolved_files(files, directory, plan.problems, documents=documents):
             plan.parsed[path] = loaded
             name = get_str(obj, "metadata", "name")
             other = get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
@@ -425,10 +436,12 @@ def format_resolve_command(root: str, directory: str) -> str:
     return f"gitops-ctl nac resolve {names[0]} --write {names[1]}"
 
 
-def find_stale_files(project: ResolvedProject, files: ProjectFiles, directory: str) -> list[Diagnostic]:
+def find_stale_files(
+    project: ResolvedProject, files: ProjectFiles, directory: str, documents: Iterable[Document] = ()
+) -> list[Diagnostic]:
     """Report each file in `directory` that `nac resolve` would write or remove. All paths are in one checkout."""
     source = posixpath.relpath(f"/{project.root}", f"/{directory}")
-    plan = plan_export(project, files, directory, source=source)
+    plan = plan_export(project, files, directory, source=source, documents=documents)
     hint = f"run `{format_resolve_command(project.root, directory)}` and commit the result"
     findings = (
         (plan.created, "the raw data has this device, but its resolved file is missing"),

@@ -2,6 +2,7 @@
 
 import math
 import re
+import sys
 from collections.abc import Callable
 from functools import cached_property
 from typing import Any, Final, TypeAlias
@@ -220,7 +221,7 @@ class YamlLoader:
                 )
                 raise NacError(message, self._find_origin(key.start_mark), hint="join the two into one")
             else:
-                children[key.value] = child
+                children[sys.intern(key.value)] = child
         for source in inherited:
             if type(source.value) is not dict:
                 raise NacError("a merge key (<<) needs a mapping", source.origin)

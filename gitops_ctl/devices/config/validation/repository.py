@@ -67,7 +67,7 @@ def _check_project(
         return
     yield from check_links(project.devices, cables)
     for directory in sorted({posixpath.dirname(document.file) for document in discovered.documents}):
-        yield from _fold(find_stale_files(project, files, directory))
+        yield from _fold(find_stale_files(project, files, directory, discovered.documents))
     if project.devices and not discovered.documents:
         yield Diagnostic(
             ErrorCode.NAC_RESOLVED_STALE,

@@ -15,7 +15,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, fields, replace
 from functools import cache, lru_cache
 from operator import attrgetter
-from typing import Any, Final
+from typing import Any, Final, Literal
 
 import msgspec
 
@@ -174,11 +174,18 @@ class BranchCache:
 
 
 def digest_key_groups(
-    configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str | None]
+    configuration: JsonObject,
+    profile: DeviceProfile,
+    secrets: Mapping[str, str | None],
+    *,
+    order: Literal["sorted"] | None = None,
 ) -> dict[frozenset[str], str]:
-    """Return each group of overlapping top-level keys with a digest of all that its branches are rendered from."""
+    """Return each group of overlapping top-level keys with a digest of all that its branches are rendered from.
+
+    With `order`, the digests do not depend on the order of the keys in a mapping.
+    """
     groups = _group_overlapping(frozenset(configuration), profile)
-    return {keys: _digest_group(keys, configuration, profile, secrets) for keys in groups}
+    return {keys: _digest_group(keys, configuration, profile, secrets, order) for keys in groups}
 
 
 @lru_cache(maxsize=256)
@@ -196,12 +203,16 @@ def _group_overlapping(given: frozenset[str], profile: DeviceProfile) -> tuple[f
 
 
 def _digest_group(
-    keys: frozenset[str], configuration: JsonObject, profile: DeviceProfile, secrets: Mapping[str, str | None]
+    keys: frozenset[str],
+    configuration: JsonObject,
+    profile: DeviceProfile,
+    secrets: Mapping[str, str | None],
+    order: Literal["sorted"] | None,
 ) -> str:
     """Return a digest of the data and the secrets of these keys, and of the device's driver, release and platform."""
     data = [(key, configuration[key]) for key in sorted(keys)]
     values = sorted(item for item in secrets.items() if item[0][1:].partition("/")[0] in keys)
-    return digest_bytes(msgspec.json.encode((profile.dialect.data_key, profile, data, values)))
+    return digest_bytes(msgspec.json.encode((profile.dialect.data_key, profile, data, values), order=order))
 
 
 def _pack_group(keys: frozenset[str], tree: RenderedTree, profile: DeviceProfile) -> _KeptGroup:

@@ -97,7 +97,8 @@ class IncrementalValidator(RepeatedValidator):
         pointers = tuple(secret_pointers)
         validate = partial(super().validate, profile=profile, secret_pointers=pointers, mistyped=mistyped)
         try:
-            groups = digest_key_groups(configuration, profile, dict.fromkeys(pointers))
+            # A resolved file has the keys of its data in another order.
+            groups = digest_key_groups(configuration, profile, dict.fromkeys(pointers), order="sorted")
         except UnicodeEncodeError:  # the renderer names the value
             return validate(configuration)
 

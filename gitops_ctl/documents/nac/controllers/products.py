@@ -11,7 +11,8 @@ from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles, read_te
 from gitops_ctl.documents.nac.model import NacError
 from gitops_ctl.documents.nac.terraform import find_inputs, guess_root
 
-_TOP_LEVEL_KEY: Final = re.compile(r"""^( *)(?:\{\s*)?["']?(\w+)["']?[ \t]*:""", re.MULTILINE)
+_KEY: Final = r"""(?:\{\s*)?["']?(\w+)["']?[ \t]*:"""
+_TOP_LEVEL_KEY: Final = re.compile(f"^( *){_KEY}", re.MULTILINE)
 
 
 def list_file_products(files: ProjectFiles, path: str) -> set[str]:
@@ -23,8 +24,7 @@ def list_file_products(files: ProjectFiles, path: str) -> set[str]:
     first = _TOP_LEVEL_KEY.search(text)
     if first is None or not any(product in text for product in PRODUCTS):
         return set()
-    keys = {key for indent, key in _TOP_LEVEL_KEY.findall(text) if indent == first[1]}
-    return keys.intersection(PRODUCTS)
+    return set(re.findall(f"\n{first[1]}{_KEY}", f"\n{text}")).intersection(PRODUCTS)
 
 
 def list_products(files: ProjectFiles, root: str) -> list[str]:
