@@ -46,7 +46,7 @@ def measure_pull_check(directory: Path, report: Report, *, switches: int, rounds
     for number in range(rounds):
         repository = create_alternate_repository(directory / f"head-{number}.git", origin=Path(request.repository))
         own = replace(request, repository=str(repository))
-        first.append(_time_check(own)[0])
+        first.append(_time_check(replace(own, asks_first=True))[0])
         used_s, result = _time_check(replace(own, live_state=live_state))
         assert (result.errors, result.trusted, result.device_change_count) == (0, True, 1), result
         second.append(used_s)

@@ -49,14 +49,6 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         notes = ["The risks, consents and waves are shown once the merge has no error or conflict."] if diffs else []
         return PullDeviceComparison(fold_diffs(diffs), notes, problems)
 
-    wanted = list_wanted(changed, change.namespace)
-    view = ClusterView(error="the manager could not read them")
-    unknown = list(_describe_new_secrets(changed))
-    if change.live_state:
-        state = msgspec.json.decode(change.live_state, type=LiveState)
-        view = _build_view(state, wanted)
-        unknown += _describe_gaps(view)
-
     previewer = NetworkPreviewer(
         files=NetworkFiles(change.store, change.cache),
         changed=changed,
@@ -65,9 +57,22 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
         namespace=change.namespace,
         emergency=change.emergency,
     )
-    preview = build_preview(previewer, view)
+    wanted = list_wanted(changed, change.namespace)
     # The manager reads the cabling along with any device that is wanted.
     cabled = set(previewer.list_namespaces({})) - {key.namespace for key in wanted}
+    names = [(key.namespace, key.name, device) for key, device in wanted.items()]
+    names += [(namespace, "", "") for namespace in sorted(cabled)]
+    if change.only_asks:
+        return PullDeviceComparison(wanted=names)
+
+    view = ClusterView(error="the manager could not read them")
+    unknown = list(_describe_new_secrets(changed))
+    if change.live_state:
+        state = msgspec.json.decode(change.live_state, type=LiveState)
+        view = _build_view(state, wanted)
+        unknown += _describe_gaps(view)
+
+    preview = build_preview(previewer, view)
     return PullDeviceComparison(
         groups=fold_diffs(preview.diffs),
         notes=[line for line in (*preview.caveats, *unknown, *preview.schedule) if line],
@@ -79,10 +84,7 @@ def preview_devices(change: PullChange, overrides: Sequence[Override]) -> PullDe
             *list_broken_groups(change.store, changed),
             *list_unauthorized_data(change.store, change.history, changed),
         ],
-        wanted=[
-            *((key.namespace, key.name, device) for key, device in wanted.items()),
-            *((namespace, "", "") for namespace in sorted(cabled)),
-        ],
+        wanted=names,
         network=_summarize_network(preview.network) if preview.network else None,
         due=[*_list_outage_consents(previewer.files, preview.network), *list_early_consents(preview.diffs)],
     )

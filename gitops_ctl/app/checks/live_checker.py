@@ -1,7 +1,9 @@
 """Give the check of a pull request the live state of the devices and objects that it changes.
 
 The check has no access to the cluster. Its first run names them, the manager reads them, and a second run gets them as
-data. A head is checked again after each review and each merge, and then mostly names the same ones.
+data. For devices, the first run reads only the changed files. If the second run then names others, there is a third.
+
+A head is checked again after each review and each merge, and then mostly names the same ones.
 """
 
 from dataclasses import dataclass, field, replace
@@ -50,10 +52,16 @@ class LiveStateChecker:
         """Return the report. If the cluster cannot be read, it has `failed_read`."""
         key = (*request.source, str(request.number), request.head)
         expected = self._wanted.get(key) or _Wanted()
-        report = await self._run(request, expected)
+        report = await self._run(replace(request, asks_first=self._wanted.get(key) is None), expected)
+        if report.only_asks:
+            expected = _Wanted(report.wanted)
+            report = await self._run(request, expected)
+
         wanted = _Wanted(report.wanted, report.wanted_objects, list_scheduling_files(report))
         self._wanted.put(key, wanted)
-        if wanted == expected:
+        # A head with errors gets no forecast, so the state of its devices was not used.
+        needs_no_state = report.errors and not (any(wanted) or expected.objects or report.failed_read)
+        if wanted == expected or needs_no_state:
             return report
         return await self._run(request, wanted)
 

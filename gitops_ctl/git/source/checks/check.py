@@ -12,10 +12,10 @@
 
 import stat
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 import pygit2
 
@@ -124,6 +124,15 @@ class _MergePreview:
     conflicts: tuple[str, ...]
 
 
+class _Findings(NamedTuple):
+    """What reading the merge has shown. `rendered` has the rendered objects that it touches."""
+
+    conflicts: tuple[str, ...]
+    changed: Sequence[PathChange]
+    diagnostics: list[Diagnostic]
+    rendered: Sequence[tuple[str, ObjectId]]
+
+
 class _PullCheck:
     """Runs the check of one pull request on a repository's objects, and builds its report."""
 
@@ -142,28 +151,40 @@ class _PullCheck:
         merged = self._preview_merge(base_tree)
         base_files = list(walk_tree(store, base_tree, limits=self._limits))
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
-        ignores = [file for file in base_files if has_ignore_name(file.path)]
-        base = self._load_set(base_files, ignores)
-        head = self._load_set(head_files, list(narrow_ignores(store, ignores, head_files)))
         changed = diff_trees(store, merged.before, merged.tree)
-        base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
-        diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
-        diagnostics += self._check_data((base, base_files), (head, head_files))
+        paths = {file.path for file in changed}
+        edited = self._load_sets(base_files, head_files, includes=paths.__contains__)
 
         verdicts = VerdictCache()
         verdicts.documents = self._cache
         trial = TrialMerge(store, request, policy, merged.tree, verdicts)
         incoming = verify_incoming(trial)
+        if request.asks_first and incoming.signed and not request.is_fork and not merged.conflicts:
+            asked = compare_devices(replace(self._build_change(merged, *edited, trial), only_asks=True))
+            if asked.wanted:
+                return PullReport(wanted=tuple(asked.wanted), only_asks=True)
+
+        base, head = self._load_sets(base_files, head_files)
+        base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
+        diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
+        diagnostics += self._check_data((base, base_files), (head, head_files))
+        change = self._build_change(merged, base, head, trial)
+        change = replace(change, has_errors=bool(merged.conflicts) or any(item.is_error for item in diagnostics))
+        report = self._judge(change, trial, incoming, _Findings(merged.conflicts, changed, diagnostics, rendered))
+        return add_emergency(self._add_trust(report, incoming, trial, changed), trial)
+
+    def _judge(self, change: PullChange, trial: TrialMerge, incoming: IncomingCommits, found: _Findings) -> PullReport:
+        """Return the report on what the merge does to objects and devices."""
+        request = self._check_request
+        conflicts, changed, diagnostics, rendered = found
         held = []
-        if incoming.signed and not incoming.refused and not merged.conflicts and not request.rejected_tip:
+        if incoming.signed and not incoming.refused and not conflicts and not request.rejected_tip:
             held = trial.list_held()
 
-        report = PullReport(conflicts=merged.conflicts, trusted=incoming.signed and not request.is_fork)
-        has_errors = bool(merged.conflicts) or any(item.is_error for item in diagnostics)
-        change = self._build_change(merged, base, head, trial, has_errors=has_errors)
+        report = PullReport(conflicts=conflicts, trusted=incoming.signed and not request.is_fork)
         problems, takeovers = check_takeovers(change, changed, source=request.source[1], unauthorized=held)
         diagnostics += [*problems, *list_emergency_warnings(trial)]
-        touched = [*_list_touched(base, head), *rendered]
+        touched = [*_list_touched(change.base, change.head), *rendered]
         names = [name for _, name in touched]
         # A revert that was made at the forge is not trusted, and the live object refuses it all the same.
         plans = [] if request.is_fork else list(plan_merge(change, names))
@@ -176,7 +197,7 @@ class _PullCheck:
             report,
             wanted_objects=(*list_wanted(change, names), *ruled.wanted),
             takeovers=takeovers if report.trusted else (),
-            only_stops=only_stops(base, head, names, [file.path for file in changed]),
+            only_stops=only_stops(change.base, change.head, names, [file.path for file in changed]),
         )
         # A preview might repeat the secret.
         if report.trusted and all(item.code is not ErrorCode.PLAIN_SECRET for item in ruled.problems):
@@ -184,15 +205,14 @@ class _PullCheck:
             diagnostics += compared.problems
             report = _add_previews(report, change, compared, plans, touched=touched)
             due = (*compared.due, *list_due(change, plans))
-            report = replace(report, consents=build_offer(store, request.head, due))
+            report = replace(report, consents=build_offer(self._store, request.head, due))
 
-        completion = decide_completion(trial, incoming, conflicts=merged.conflicts, diagnostics=diagnostics)
+        completion = decide_completion(trial, incoming, conflicts=conflicts, diagnostics=diagnostics)
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
-        report = replace(report, findings=findings, errors=errors, warnings=warnings, completion=completion)
-        return add_emergency(self._add_trust(report, incoming, trial, changed), trial)
+        return replace(report, findings=findings, errors=errors, warnings=warnings, completion=completion)
 
     def _build_change(
-        self, merged: _MergePreview, base: DocumentSet, head: DocumentSet, trial: TrialMerge, *, has_errors: bool
+        self, merged: _MergePreview, base: DocumentSet, head: DocumentSet, trial: TrialMerge
     ) -> PullChange:
         request = self._check_request
         return PullChange(
@@ -203,7 +223,6 @@ class _PullCheck:
             base=base,
             head=head,
             history=trial.history,
-            has_errors=has_errors,
             namespace=request.source[0],
             live_state=request.live_state,
             now=request.now,
@@ -274,6 +293,15 @@ class _PullCheck:
         bases = find_merge_bases(store, request.base, request.head)
         before = store.links(bases[0]).tree if bases else base_tree
         return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
+
+    def _load_sets(
+        self, base: Sequence[FileEntry], head: Sequence[FileEntry], *, includes: Callable[[str], bool] = lambda _: True
+    ) -> tuple[DocumentSet, DocumentSet]:
+        """Load the documents of the base and of the head, from the files whose paths are included."""
+        ignores = [file for file in base if has_ignore_name(file.path)]
+        head_ignores = list(narrow_ignores(self._store, ignores, head))
+        old, new = ([file for file in files if includes(file.path)] for files in (base, head))
+        return self._load_set(old, ignores), self._load_set(new, head_ignores)
 
     def _load_set(self, files: Sequence[FileEntry], ignores: Sequence[FileEntry]) -> DocumentSet:
         """Load the documents in `files`, using the ignore files `ignores`, from the base, in place of their own."""

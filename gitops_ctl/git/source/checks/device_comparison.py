@@ -47,6 +47,7 @@ class PullChange:
         namespace: that of the GitSource, for documents that name none.
         live_state: see `PullCheckRequest`.
         emergency: set if the merge would be an emergency revert.
+        only_asks: `base` and `head` have only the changed files, and only `wanted` of the comparison is used.
     """
 
     store: ObjectStore
@@ -56,11 +57,12 @@ class PullChange:
     base: DocumentSet
     head: DocumentSet
     history: RangeRequest
-    has_errors: bool
+    has_errors: bool = False
     namespace: str
     live_state: str
     now: datetime
     emergency: Emergency | None = None
+    only_asks: bool = False
 
 
 CompareDevices: TypeAlias = Callable[[PullChange], PullDeviceComparison]

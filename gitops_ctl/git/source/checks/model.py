@@ -47,6 +47,7 @@ class PullCheckRequest:
         budget: the descriptor of a socket to the manager's memory budget for renders.
         live_state: the cluster's objects that an earlier run has asked for, as JSON; empty if unread.
         completes: the manager pushes the resolved files that the pull request lacks.
+        asks_first: if the changed files want the live state of devices, the check only names those.
     """
 
     repository: str
@@ -73,6 +74,7 @@ class PullCheckRequest:
     budget: int | None = None
     live_state: str = ""
     completes: bool = False
+    asks_first: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,6 +209,7 @@ class PullReport:
         is_emergency: the merge would be an emergency revert.
         failed_read: set by the manager if the report was made without the live state that it asks for.
         completion: what the manager does, or has done, about missing resolved files.
+        only_asks: nothing was checked, and only `wanted` is set.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -250,6 +253,7 @@ class PullReport:
     is_emergency: bool = False
     failed_read: FailedRead | None = None
     completion: Completion | None = None
+    only_asks: bool = False
 
 
 def keep_offered_methods(report: PullReport, offered: Collection[str]) -> PullReport:

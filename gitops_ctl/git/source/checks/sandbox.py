@@ -154,7 +154,7 @@ class CheckSandbox:
         return await asyncio.to_thread(_detect_memory_limit, decode_report(output.stdout), request)
 
     async def _start_spare(self) -> None:
-        """Let the next child load while this one works, because a new head is checked twice in a row."""
+        """Let the next child load while this one works, because a new head takes two runs in a row."""
         if self.spare and self.spare.is_wanted:
             with suppress(TransientError):  # the next check starts its own, or reports that it cannot
                 await self.spare.keep(await self._start(self.spare.module))

@@ -250,6 +250,23 @@ async def test_a_head_that_is_checked_again_takes_one_run_with_the_current_state
     assert (runs.await_count, "vault" in campus.given) == (3, True)
 
 
+@pytest.mark.ci
+@pytest.mark.parametrize("vlan", ["staff", ["invalid"]])
+async def test_a_new_head_is_checked_once_after_a_run_that_only_asks(campus, vlan):
+    reports = []
+
+    async def check(request):
+        reports.append(await campus.check(request))
+        return reports[-1]
+
+    head = campus.bench.head(as_files(a_config("a", vlan=vlan)), signer=campus.bench.team["ann"])
+    report = await LiveStateChecker(SimpleNamespace(check=check), campus).check(campus.bench.order(head))
+
+    assert [item.only_asks for item in reports] == [True, False]
+    assert (reports[0].wanted, bool(report.errors)) == ((("net", "a", "a"),), vlan != "staff")
+    assert report == check_pull(campus.bench.order(head, live_state=campus.given if vlan == "staff" else ""))
+
+
 async def test_a_fork_gets_no_live_state(campus):
     await campus.comment_on(a_config("a", vlan="staff"), is_fork=True)
     assert campus.given == ""
