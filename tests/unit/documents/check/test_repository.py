@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.sandbox.function import Sandbox
@@ -163,10 +164,11 @@ def test_many_files_are_checked_in_several_processes_with_the_same_result(checko
         checkout.write(
             f"{number % 7}/{number}.yaml", config_map(f"c{number}", data="{a: 1}" if number % 50 == 0 else "{}")
         )
+    checkout.write("3/resolved.yaml", f"# {ANNOTATION_NAC_SOURCE}\n" + config_map("resolved", data="{a: 1}"))
     alone = check_repository(CheckRequest(checkout.root, processes=1))
     together = check_repository(CheckRequest(checkout.root, processes=2))
     assert alone == together
-    assert len(alone.problems) == 9
+    assert len(alone.problems) == 10
 
 
 def test_the_fast_way_finds_what_the_plain_way_finds(checkout):

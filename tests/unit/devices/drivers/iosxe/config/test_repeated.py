@@ -127,3 +127,12 @@ def test_every_row_agrees_with_rendering_when_one_value_changes(key):
                 expected = validate_configuration(configuration, PROFILE, mistyped="error")
                 assert validator.validate(configuration, PROFILE, mistyped="error") == expected, configuration
             leaf.parent[name] = leaf.value
+
+
+def test_the_same_data_with_its_keys_in_another_order_is_not_rendered_again(monkeypatch):
+    validator, rendered = build_incremental_validator(), []
+    assert validator.validate({"vlan": {"vlans": [{"name": "users", "id": 10}]}}, PROFILE) == []
+    monkeypatch.setattr(repeated, "validate_configuration", lambda found, *_, **__: rendered.append(found) or [])
+
+    assert validator.validate({"vlan": {"vlans": [{"id": 10, "name": "users"}]}}, PROFILE) == []
+    assert not any(rendered)
