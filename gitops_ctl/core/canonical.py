@@ -9,6 +9,7 @@ import hashlib
 import json
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 
 import msgspec
 
@@ -18,6 +19,8 @@ MAX_SAFE_INTEGER = 2**53
 """The largest integer that every JSON parser represents exactly."""
 
 _encode = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+_encode_sorted = msgspec.json.Encoder(order="deterministic").encode
+_decode_without_floats = msgspec.json.Decoder(float_hook=lambda _text: None).decode
 _INTEGRAL_FLOAT = re.compile(r"\.0(?:[,\]}]|\Z)")
 """Matches the `.0` of an integral float in encoded JSON. Only the few values that have one are walked in Python."""
 
@@ -28,6 +31,13 @@ def canonical_json(value: JsonValue) -> bytes:
     Raises:
         ValueError: the value contains NaN or an infinity, which JSON cannot represent.
     """
+    # msgspec gives the same bytes in a seventh of the time, but spells floats otherwise, and accepts more types than
+    # JSON has. Only a value without those reads back as it was.
+    with suppress(TypeError, ValueError, RecursionError, msgspec.MsgspecError):
+        data = _encode_sorted(value)
+        if _decode_without_floats(data) == value:
+            return data
+
     text = _encode(value)
     return (_encode(_normalize_floats(value)) if _INTEGRAL_FLOAT.search(text) else text).encode()
 

@@ -3,6 +3,9 @@
 import hashlib
 import json
 import random
+import sys
+from datetime import date
+from decimal import Decimal
 
 import pytest
 from hypothesis import given
@@ -61,6 +64,10 @@ def test_the_order_of_a_list_counts(items):
         (1.0, "1"),
         (-0.0, "0"),
         (0.5, "0.5"),
+        (1e-07, "1e-07"),
+        ([1e16, 2.0], "[1e+16,2]"),
+        (2**70, "1180591620717411303424"),
+        ((1, None), "[1,null]"),
         (True, "true"),
         (2**53, "9007199254740992"),
         (float(2**53), "9007199254740992"),
@@ -70,6 +77,19 @@ def test_the_order_of_a_list_counts(items):
 )
 def test_this_is_the_one_encoding(value, text):
     assert canonical_json(value) == text.encode()
+
+
+def test_each_character_is_written_and_sorted_as_by_the_standard_library():
+    text = "".join(chr(point) for point in range(sys.maxunicode + 1) if not 0xD800 <= point <= 0xDFFF)
+    value = {"text": text, **dict.fromkeys(text[::-97], 1)}
+    expected = json.dumps(value, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode()
+    assert digest(value) == digest_bytes(expected)
+
+
+@pytest.mark.parametrize("value", [{1}, b"a", date(2000, 1, 1), Decimal(1)])
+def test_a_type_that_json_lacks_is_rejected(value):
+    with pytest.raises(TypeError):
+        canonical_json({"a": [value]})
 
 
 def test_a_boolean_is_no_number():
