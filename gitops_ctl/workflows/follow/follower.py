@@ -321,7 +321,7 @@ class CommitFollower:
         documents = self._request.checkout.documents
         changed = load_changed_specs(self._store, base, commit, cache=documents, preloads=False)
         syncs = [view_as(Sync, obj) for obj in (await self._client.list_all(SYNC.path(key.namespace))).items]
-        scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit)
+        scope = build_scope(self._store, key, syncs, changed, base=base, commit=commit, cache=documents)
         scope = add_objects(scope, self._store, changed, syncs, documents)
         if self._request.follows_devices:
             scope = replace(scope, edits_network=edits_network(self._store, changed.files, documents))

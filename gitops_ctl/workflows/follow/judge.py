@@ -185,15 +185,15 @@ def load_history(
         base = _find_stored_base(store, view.source, commit)
     changed = load_changes(base, commit)
     key = NamespacedName(view.source.metadata.namespace, view.source.metadata.name)
-    scope = build_scope(store, key, view.syncs, changed, base=base, commit=commit)
+    scope = build_scope(store, key, view.syncs, changed, base=base, commit=commit, cache=cache)
     scope = add_objects(scope, store, changed, view.syncs, cache, has_devices=view.has_devices)
     scope = update_inputs(scope, store, (commit, view.tip), view.syncs, cache)
 
     later = frozenset(list_commits_between(store, commit, view.tip))
 
-    rollouts = list_requested_rollouts(store, changed.files if view.has_devices else (), view.syncs)
+    rollouts = list_requested_rollouts(store, changed.files if view.has_devices else (), view.syncs, cache)
     later_files = load_changes(commit, view.tip).files if rollouts else ()
-    removed_rollouts = list_removed_rollouts(store, later_files, view.syncs)
+    removed_rollouts = list_removed_rollouts(store, later_files, view.syncs, cache)
     return CommitHistory(commit, scope, later, rollouts, removed_rollouts)
 
 

@@ -17,6 +17,7 @@ from gitops_ctl.devices.upgrades.explain.standing import (
     decide_standing,
 )
 from gitops_ctl.devices.upgrades.job import assess_rollout
+from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.jobs.state import CommitStage
 from gitops_ctl.trust.attribution.declared import SyncOwner, parse_owner
 from gitops_ctl.workflows.follow.steps import FollowStep, build_step, get_target_namespace, reads_file
@@ -74,24 +75,24 @@ def _assess_device(device: JsonObject, rollout: FollowStep, finished: set[str]) 
 
 
 def list_requested_rollouts(
-    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync]
+    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync], cache: DocumentCache
 ) -> frozenset[NamespacedName]:
     """Return the rollouts that the changes add or edit. A cancellation asks nothing of a device, and is left out."""
-    old, new = _load_specs(store, changes, syncs)
+    old, new = _load_specs(store, changes, syncs, cache)
     edited = (key for key, spec in new.items() if spec != old.get(key))
     return frozenset(key for key in edited if not get_bool(new[key], "control", "cancel"))
 
 
 def list_removed_rollouts(
-    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync]
+    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync], cache: DocumentCache
 ) -> frozenset[NamespacedName]:
     """Return the rollouts that the changes take out of Git."""
-    old, new = _load_specs(store, changes, syncs)
+    old, new = _load_specs(store, changes, syncs, cache)
     return frozenset(old.keys() - new.keys())
 
 
 def _load_specs(
-    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync]
+    store: ObjectStore, changes: Iterable[PathChange], syncs: Sequence[Sync], cache: DocumentCache
 ) -> tuple[dict[NamespacedName, JsonObject], dict[NamespacedName, JsonObject]]:
     """Return the specs of the rollouts in the changed files that a Sync reads, before and after."""
     old: dict[NamespacedName, JsonObject] = {}
@@ -99,7 +100,7 @@ def _load_specs(
     for change in changes:
         namespaces = {get_target_namespace(sync) for sync in syncs if reads_file(sync, change.path)}
         for specs, entry in ((old, change.old), (new, change.new)):
-            for document in load_rollouts(store, change.path, entry):
+            for document in load_rollouts(store, change.path, entry, cache):
                 keys = (NamespacedName(document.id.namespace or name, document.id.name) for name in namespaces)
                 specs.update(dict.fromkeys(keys, get_object(document.tree, "spec")))
     return old, new

@@ -67,8 +67,15 @@ def find_base(store: ObjectStore, source: GitSource, commit: str) -> str:
     return next(iter((*bases, *store.links(commit).parents)), "")
 
 
-def build_scope(
-    store: ObjectStore, source: NamespacedName, syncs: Iterable[Sync], changed: ChangedSpecs, *, base: str, commit: str
+def build_scope(  # noqa: PLR0913 - the cache only saves reads
+    store: ObjectStore,
+    source: NamespacedName,
+    syncs: Iterable[Sync],
+    changed: ChangedSpecs,
+    *,
+    base: str,
+    commit: str,
+    cache: DocumentCache | None = None,
 ) -> CommitScope:
     """Return the scope of `changed`, the changes from `base` to `commit`. Complete it with `add_device_configs`."""
     files = frozenset(file.path for file in changed.files)
@@ -84,8 +91,8 @@ def build_scope(
     devices = frozenset(
         NamespacedName(document.id.namespace or get_target_namespace(sync), document.id.name)
         for file in changed.files
-        if file.old is not None and not _is_only_labelled(store, file)
-        for document in load_devices(store, file.path, file.new)
+        if file.old is not None and not _is_only_labelled(store, file, cache)
+        for document in load_devices(store, file.path, file.new, cache)
         for sync in readers
         if reads_file(sync, file.path)
     )
@@ -145,9 +152,9 @@ def find_only_steered(store: ObjectStore, files: Sequence[PathChange], cache: Do
     return steered
 
 
-def _is_only_labelled(store: ObjectStore, file: PathChange) -> bool:
+def _is_only_labelled(store: ObjectStore, file: PathChange, cache: DocumentCache | None) -> bool:
     """Return True if the devices of a file only got the labels of an upgrade, for which no write waits."""
-    old, new = ([item.tree for item in load_devices(store, file.path, entry)] for entry in (file.old, file.new))
+    old, new = ([item.tree for item in load_devices(store, file.path, entry, cache)] for entry in (file.old, file.new))
     return old != new and list(map(drop_upgrade_labels, old)) == list(map(drop_upgrade_labels, new))
 
 

@@ -118,11 +118,13 @@ def load_syncs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterat
     return load_documents(store, path, entry, (SYNC,))
 
 
-def load_rollouts(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
+def load_rollouts(store: ObjectStore, path: str, entry: TreeEntry | None, cache: DocumentCache) -> Iterator[Document]:
     """Yield the rollouts in one version of a file. The loader reads an IOSXESoftwareUpgrade as one."""
-    return load_documents(store, path, entry, (ROLLOUT, UPGRADE))
+    return load_documents(store, path, entry, (ROLLOUT, UPGRADE), cache)
 
 
-def load_devices(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
+def load_devices(
+    store: ObjectStore, path: str, entry: TreeEntry | None, cache: DocumentCache | None = None
+) -> Iterator[Document]:
     """Yield the CiscoDevice documents in one version of a file; none if `entry` is None."""
-    return load_documents(store, path, entry, (DEVICE,))
+    return load_documents(store, path, entry, (DEVICE,), cache)
