@@ -7,6 +7,7 @@ placeholder to a value. Those bindings become the keys of the data.
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache
+from itertools import takewhile
 from typing import Any, Final, TypeAlias
 
 from gitops_ctl.devices.yang.schema import Converter, YangNode
@@ -53,6 +54,10 @@ class TableReader:
         `scopes` are the enclosing mappings, which may get further keys. `base` has the nodes from the root to where
         relative paths start. `known` is the value that earlier matches have found for the key.
         """
+        variants = tuple(variants)
+        if all(self._is_absent(variant, base[-1]) for variant in variants):
+            return known
+
         # Of the forms that a setting has in different releases, only one applies to this tree.
         variants = [variant for variant in variants if is_chosen(variant, base)]
         rows = [variant for variant in variants if isinstance(variant, TableRow)]
@@ -76,6 +81,15 @@ class TableReader:
 
         # A path with `{#}` gives each item its position. Without it, the items stay in the order of the matches.
         return [items[key] for key in sorted(items, key=lambda key: dict(key).get(POSITION, 0))] or known
+
+    def _is_absent(self, variant: TableRow | TableGroup, parent: ConfigNode) -> bool:
+        """Return True if a row cannot match. That holds for most, and is quicker to see than to try."""
+        for name in _list_required_names(variant):
+            child = parent.children.get((name,))
+            if child is None:
+                return name not in self._list_present(parent)  # it can be a list
+            parent = child
+        return False
 
     def _read_row(self, row: TableRow, scopes: Scopes, base: Cursor, known: Any) -> Any:
         start: Bindings = {} if known is None or row.converter else {OWN_VALUE: known}
@@ -442,6 +456,15 @@ def index_keys(group: TableGroup) -> tuple[tuple[str, tuple[TableRow | TableGrou
         (key, variants, None if any(map(_is_true_by_default, variants)) else _list_needed_children(variants))
         for key, variants in group.children.items()
     )
+
+
+@cache
+def _list_required_names(variant: TableRow | TableGroup) -> tuple[str, ...]:
+    """Return the start of the relative path without which a row gives no value. It is empty if there is none."""
+    path = variant.path
+    if isinstance(variant, TableGroup) or variant.default == "true" or path.absolute or path.up:
+        return ()
+    return tuple(step.name.text for step in takewhile(lambda step: not step.name.placeholders, path.steps))
 
 
 def _is_true_by_default(variant: TableRow | TableGroup) -> bool:

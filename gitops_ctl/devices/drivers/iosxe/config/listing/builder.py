@@ -235,7 +235,7 @@ def _list_elements(command: Command, data: TracedData) -> list[Element]:
     for value in command.values:
         own = data.elements.get(value.pointer, [])
         if command.rule.get("$each") and len(own) > 1:
-            own = [element for element in own if value.items[0] in element.itertext()] or own
+            own = data.find_item(value.pointer, value.items[0]) or own
         elements += own
         if value.is_name:
             elements += data.elements.get(value.pointer.rpartition("/")[0], ())

@@ -3,8 +3,6 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from functools import cache
-from itertools import takewhile
 from typing import Any, Final, TypeAlias
 
 from lxml import etree
@@ -32,6 +30,16 @@ class TracedData:
 
     root: DataNode
     elements: defaultdict[str, list[Element]] = field(default_factory=lambda: defaultdict(list))
+    _by_text: dict[str, dict[str | bytes, list[Element]]] = field(default_factory=dict)
+
+    def find_item(self, pointer: str, text: str) -> list[Element]:
+        """Return the elements of a list of values that have this text. The list may have thousands."""
+        if pointer not in self._by_text:
+            by_text = self._by_text[pointer] = {}
+            for element in self.elements[pointer]:
+                for own in set(element.itertext()):
+                    by_text.setdefault(own, []).append(element)
+        return self._by_text[pointer].get(text, [])
 
 
 class DataTracer:
@@ -138,23 +146,10 @@ class _TracingReader(TableReader):
     def read(
         self, variants: Iterable[TableRow | TableGroup], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
     ) -> Any:
-        variants = tuple(variants)
-        if all(self._is_absent(variant, base[-1]) for variant in variants):
-            return known
-
         start = len(self._claimed.pending)
         value = super().read(variants, shape, scopes, base, known)
         self._credit(shape, scopes, start)
         return value
-
-    def _is_absent(self, variant: TableRow | TableGroup, parent: ConfigNode) -> bool:
-        """Return True if a row cannot match. That holds for most, and is quicker to see than to try."""
-        for name in _list_required_names(variant):
-            child = parent.children.get((name,))
-            if child is None:
-                return name not in self._list_present(parent)  # it can be a list
-            parent = child
-        return False
 
     def _read_group(self, group: TableGroup, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
         start = len(self._claimed.pending)
@@ -168,15 +163,6 @@ class _TracingReader(TableReader):
             earlier = self._traces[scopes[-1].get(_TRACE, 0)]
             scopes[-1][_TRACE] = len(self._traces)
             self._traces.append((*earlier, *((shape, node) for node in nodes)))
-
-
-@cache
-def _list_required_names(variant: TableRow | TableGroup) -> tuple[str, ...]:
-    """Return the start of the relative path without which a row gives no value. It is empty if there is none."""
-    path = variant.path
-    if isinstance(variant, TableGroup) or variant.default == "true" or path.absolute or path.up:
-        return ()
-    return tuple(step.name.text for step in takewhile(lambda step: not step.name.placeholders, path.steps))
 
 
 def trace_nodes(native: Element, wanted: Iterable[Element]) -> TracedData:
