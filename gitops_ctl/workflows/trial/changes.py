@@ -34,7 +34,7 @@ from gitops_ctl.devices.drivers.iosxe.config.text.comparison import TextOnlyLine
 from gitops_ctl.devices.drivers.iosxe.config.tickets.apply import apply_ticket, assign_lines, build_refusal, read_ticket
 from gitops_ctl.devices.drivers.iosxe.config.tickets.ledger import list_origins
 from gitops_ctl.devices.drivers.iosxe.config.tickets.secret_names import SecretNames
-from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import is_harmless_line, list_unread_removals
+from gitops_ctl.devices.drivers.iosxe.config.tickets.unread import is_harmless_line, is_removal, list_unread_removals
 from gitops_ctl.devices.drivers.iosxe.config.tickets.unsendable import UnsendableEdit, find_unsendable
 from gitops_ctl.devices.drivers.iosxe.config.tickets.walk import walk_commands
 from gitops_ctl.devices.yang.data.changed_keys import empty_same_lists, select_changed
@@ -241,7 +241,7 @@ def _split_unread_removals(
 ) -> tuple[Sequence[TypedLine], list[TextOnlyLine]]:
     """Return the lines that the data can take, and those of the backup which were not read and which the ticket removes."""
     unread = {line.path: line for line in switch.summary.left_out}
-    if not unread:
+    if not unread or not any(is_removal(line.text) for line in lines):
         return lines, []
     steps = walk_commands(switch.configuration, lines, SecretNames(()), profile=switch.profile).steps
     removals = list(list_unread_removals(steps, list(unread)))

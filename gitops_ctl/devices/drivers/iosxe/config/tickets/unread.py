@@ -34,10 +34,15 @@ def parse_paths(text: str) -> Iterator[LinePath]:
         yield tuple(words for _, words in open_lines)
 
 
+def is_removal(text: str) -> bool:
+    """Return True for a `no` or `default` form."""
+    return _REMOVAL.fullmatch(text) is not None
+
+
 def list_idle_steps(steps: Iterable[Step]) -> list[Step]:
     """Return the `no` forms that were refused, or left the data as it was."""
     idle = (step for step in steps if not step.changed and (step.is_default or not step.is_skipped))
-    return [step for step in idle if _REMOVAL.fullmatch(step.line.text)]
+    return [step for step in idle if is_removal(step.line.text)]
 
 
 def list_unread_removals(steps: Iterable[Step], unread: Sequence[LinePath]) -> Iterator[tuple[Step, LinePath]]:
