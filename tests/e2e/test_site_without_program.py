@@ -69,7 +69,8 @@ async def add_vlan_in_browser(directory, variables):
         await browser.wait_until("document.querySelector('.merge-button')")
         await browser.click(".merge-button button")
         await browser.click("form[action$='/merge'] button[type=submit]")
-        await reload_until(browser, pull, ".pull-merge-box", "successfully merged")
+        # Loading the page again would cancel the request of that form.
+        await browser.wait_until("document.querySelector('.issue-state-label')?.textContent.includes('Merged')")
 
 
 def wait_for_delivery(reader):
