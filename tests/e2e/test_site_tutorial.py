@@ -88,6 +88,15 @@ class Reader:
         wait_for(try_to_open, True)
         pushed = self.terminal.enter("git rev-parse HEAD").strip()
         wait_for(lambda: self.read_forge(f"pulls/{self.pull}")["head"]["sha"] != pushed, True)
+        self.wait_for_comment()
+
+    def wait_for_comment(self):
+        """Wait as a reviewer does. Just after a push, Gitea would record an approval for the earlier head."""
+        head = self.read_forge(f"pulls/{self.pull}")["head"]["sha"]
+        wait_for(lambda: head in self.read_comment(), True)
+
+    def read_comment(self):
+        return "".join(comment["body"] for comment in self.read_forge(f"issues/{self.pull}/comments"))
 
     def read_forge(self, path):
         return json.loads(self.terminal.enter(f"""{FORGE.replace("curl", "curl -G")}; forge "$AUTHOR" {path} ''"""))

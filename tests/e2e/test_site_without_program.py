@@ -90,10 +90,6 @@ def open_pull(reader, branch):
     reader.open_pull(branch)
 
 
-def read_comment(reader):
-    return "".join(comment["body"] for comment in reader.read_forge(f"issues/{reader.pull}/comments"))
-
-
 def read_check(reader):
     head = reader.read_forge(f"pulls/{reader.pull}")["head"]["sha"]
     statuses = reader.read_forge(f"commits/{head}/status")["statuses"] or ()
@@ -135,14 +131,13 @@ def test_a_web_edit_a_plain_commit_and_an_outage_with_its_consent_reach_the_swit
         open_pull(reader, "no-voice")
         approve(reader)
         wait_for(lambda: "an outage needs a consent" in read_check(reader)[1], True)
-        (patch,) = re.findall(r"(?s)```diff\n(--- .*?)\n```", read_comment(reader))
+        (patch,) = re.findall(r"(?s)```diff\n(--- .*?)\n```", reader.read_comment())
         (terminal.directory.parent / "consent.patch").write_text(patch)
         reader.type(
             "git pull && git apply ../consent.patch && rm ../consent.patch && git commit -am Consent && git push"
         )
 
-        head = terminal.enter("git rev-parse HEAD").strip()
-        wait_for(lambda: head in read_comment(reader), True)
+        reader.wait_for_comment()
         approve(reader)
         merge(reader)
         assert not any("name voice" in text for text in reader.read_switches())
