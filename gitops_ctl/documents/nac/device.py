@@ -13,6 +13,7 @@ from typing import Any, Final
 from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import build_object_name
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.defaults import apply_defaults
 from gitops_ctl.documents.nac.files import ProjectFiles, join_path, read_text
@@ -35,6 +36,7 @@ from gitops_ctl.documents.nac.model import (
 )
 from gitops_ctl.documents.nac.module import IOSXE_MODULE, DeviceModule
 from gitops_ctl.documents.nac.overrides import OverrideFinder
+from gitops_ctl.documents.nac.packing import is_packed
 from gitops_ctl.documents.nac.scalars import INTERFACE_GROUP_PATH, DataModel, ScalarReader
 from gitops_ctl.documents.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.documents.nac.templates import SourceText, TemplateRenderer, Variables, build_node, has_template
@@ -43,6 +45,7 @@ from gitops_ctl.documents.nac.translation import translate_keys
 from gitops_ctl.documents.pointer import format_pointer
 
 _MODULE_LAYER: Final = "defaults of the module"
+_KEPT_TREES: Final = 16
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,6 +95,7 @@ class DeviceResolver:
         self._merger = Merger(Budget(0), problems)
         self._sources: dict[Node, SourceText] = {}
         self._labelled: dict[tuple[Node, str], Node] = {}
+        self._trees = LruCache[Section, Node](_KEPT_TREES)
         self._memberships = {
             (group, str(reference.value)): reference.origin
             for group in inventory.groups.values()
@@ -106,10 +110,11 @@ class DeviceResolver:
         """Mark the `GLOBAL` variable as read in this process, after a template has read it in a child process."""
         self._inventory.product.to_plain()
 
-    def resolve(self, device: Section, budget: Budget) -> ResolvedDevice:
+    def resolve(self, device: Section, budget: Budget, *, keeps_tree: bool = False) -> ResolvedDevice:
         """Merge a device's global, group and own data, render its templates and apply defaults. Return the result.
 
-        `budget` limits the work. Raises `NacError` or `LimitError`.
+        `budget` limits the work. Without `keeps_tree`, a device with packed data is resolved again if its tree is needed.
+        Raises `NacError` or `LimitError`.
         """
         self._renderer.budget = budget
         self._merger.budget = budget
@@ -124,18 +129,24 @@ class DeviceResolver:
 
         secrets: list[SecretReference] = []
         configuration = _extract_configuration(tree, [], secrets, budget, partial(overrides.add_value, tree))
+        keeps_tree = keeps_tree or not is_packed(device.fields.get("configuration"))
         return ResolvedDevice(
             name=device.name,
             object_name=build_object_name(device.name),
             origin=device.origin,
             configuration=configuration,
-            load_tree=lambda: tree,
+            load_tree=(lambda: tree) if keeps_tree else partial(self._rebuild_tree, device, budget.limit),
             secrets=tuple(sorted(secrets, key=lambda secret: secret.pointer)),
             cli=self._collect_cli(levels),
             yang_profile=_read_yang_profile((item.section for level in levels for item in level), self._module),
             product=self._module.product,
             model_version=self._inputs.version or self._module.version,
             overrides=tuple(overrides.found),
+        )
+
+    def _rebuild_tree(self, device: Section, steps: int) -> Node:
+        return self._trees.get(device) or self._trees.put(
+            device, self.resolve(device, Budget(steps), keeps_tree=True).tree
         )
 
     def _start_overrides(self, device: Section, contributors: list[_Contributor]) -> OverrideFinder:
@@ -202,6 +213,8 @@ class DeviceResolver:
         node = section.fields.get("configuration")
         if node is None:
             return Node({}, section.origin, layer)
+        if is_packed(node):
+            return node.copy_to_layer(layer)
         if (node, layer) not in self._labelled:
             self._labelled[node, layer] = node.copy_to_layer(layer)
         return self._labelled[node, layer]

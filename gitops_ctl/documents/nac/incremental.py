@@ -16,6 +16,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.inventory import DataInventory, read_name
 from gitops_ctl.documents.nac.model import NacError, Node, Origin, ResolvedProject
+from gitops_ctl.documents.nac.packing import pack_devices
 from gitops_ctl.documents.nac.resolve import DeviceSelection, load_data
 from gitops_ctl.documents.nac.sections import DataSection, list_sections
 from gitops_ctl.documents.nac.terraform import ProjectInputs
@@ -29,7 +30,7 @@ class DataSummary:
 
     Attributes:
         content: of its bytes.
-        shared: of all but the device entries; empty if there is nothing else.
+        shared: of all but the device entries; empty if there are only such entries, or no data.
         devices: of the entries of each device, by name.
         has_unnamed: an entry has no usable name, so it could be merged into any device.
     """
@@ -128,7 +129,10 @@ class ChangedDevices(DeviceSelection):
         def load(path: str) -> _ParsedFile:
             key = (product, path, digests[path])
             if key not in self._parsed:
-                self._parsed[key] = _parse_file(files, ProjectInputs(inputs.base, (path,)), digests[path], product)
+                parsed = _parse_file(files, ProjectInputs(inputs.base, (path,)), digests[path], product)
+                size = len(files.contents.get(path, b""))
+                pack_devices(parsed.documents, product, file_bytes=size, earlier_files=len(self._parsed))
+                self._parsed[key] = parsed
             problems.extend(self._parsed[key].problems)
             return self._parsed[key]
 
@@ -248,7 +252,7 @@ def _summarize(content: str, documents: list[Node], top_key: str) -> DataSummary
         for node, own in ((document, top_key), (product, "devices"))
     ]
     devices = {name: _digest_values(values) for name, values in by_name.items()}
-    return DataSummary(content, _digest_values(rest) if any(rest) else "", devices)
+    return DataSummary(content, _digest_values(rest) if any(rest) or not devices else "", devices)
 
 
 def _combine(

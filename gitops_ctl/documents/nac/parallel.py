@@ -128,4 +128,4 @@ class ParallelResolver:
         ]
 
     def _build_tree(self, device: Section) -> Node:
-        return self.resolver.resolve(device, Budget(self.device_steps)).tree
+        return self.resolver.resolve(device, Budget(self.device_steps), keeps_tree=True).tree

@@ -23,6 +23,7 @@ from gitops_ctl.documents.nac.model import (
     build_problem,
 )
 from gitops_ctl.documents.nac.module import IOSXE_MODULE, DeviceModule
+from gitops_ctl.documents.nac.packing import pack_devices
 from gitops_ctl.documents.nac.parallel import ChildDevices, ParallelResolver, TracedFiles
 from gitops_ctl.documents.nac.scalars import ScalarReader
 from gitops_ctl.documents.nac.skipped_files import report_file_names
@@ -142,7 +143,6 @@ def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagn
     """Parse the data files of a project, and return their documents in merge order, with the `model` argument last.
 
     Files of Kubernetes manifests are skipped. So are invalid files, whose diagnostics are appended to `problems`.
-    `product` is only used in a message.
     """
     documents = []
     for path in inputs.data_files:
@@ -161,6 +161,7 @@ def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagn
         elif loaded and type(loaded[0].value) is not dict:
             problems.append(build_problem(f"a data file must be a mapping with the key {product}", loaded[0].origin))
         else:
+            pack_devices(loaded, product, file_bytes=len(files.contents[path]), earlier_files=len(documents))
             documents += loaded
     return [*documents, inputs.model] if inputs.model else documents
 

@@ -150,12 +150,12 @@ class ScalarReader:
 
 
 def _map_children(node: Node, path: KeyPath, read: Callable[[Node, KeyPath], Node]) -> Node:
-    value = node.value
+    value = before = node.value
     if type(value) is dict:
         value = {key: read(child, (*path, key)) for key, child in value.items()}
     elif type(value) is list:
         value = [read(item, path) for item in value]
-    return node if value is node.value or value == node.value else node.replace_value(value)
+    return node if value is before or value == before else node.replace_value(value)
 
 
 def _read_as_cisco(text: str) -> int | Decimal | str:

@@ -36,7 +36,9 @@ def run(monkeypatch):
     def resolve_and_export(files, processes):
         own, resolve = [], DeviceResolver.resolve
         with monkeypatch.context() as patch:
-            patch.setattr(DeviceResolver, "resolve", lambda *given: own.append(given[1].name) or resolve(*given))
+            patch.setattr(
+                DeviceResolver, "resolve", lambda *given, **named: own.append(given[1].name) or resolve(*given, **named)
+            )
             for module in (parallel, validation, export):
                 patch.setattr(module, "count_processes", lambda _: processes)
             selection = ChangedDevices(InputDigests())
