@@ -170,6 +170,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         build_pull_sandbox(scheduling or SchedulingOptions()),
         list_programs=rendering.list_programs,
         remotes=str(render_deps.directory),
+        get_resolve_cache=sources.reconciler.get_resolve_cache,
         connect_budget=rendering.connect_budget,
         spare=spare_check,
     )

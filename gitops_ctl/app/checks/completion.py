@@ -24,13 +24,13 @@ from gitops_ctl.workflows.projects.unresolved import DueFiles
 class CompletionPlanner:
     """Plans the completing commit of one pull request. It writes objects, but no ref."""
 
-    def __init__(self, trial: TrialMerge) -> None:
+    def __init__(self, trial: TrialMerge, known: ResolveCache | None) -> None:
         self._store = trial.store
         self._base = trial.request.base
         self._head = trial.request.head
         policy_path = trial.request.policy_path
         documents = BlobDocuments(trial.store, cache=trial.cache.documents, policy_path=policy_path)
-        self._known = ResolveCache(validates=False)  # the check of the completed head validates
+        self._known = known or ResolveCache(validates=False)  # the check of the completed head validates
         self._history = ResolvedHistory(trial.store, self._known, documents, policy_path=policy_path)
 
     def plan(self) -> Completion | None:

@@ -18,9 +18,9 @@ _LATE_IMPORTS: Final = (
     "gitops_ctl.api.kinds",
     "gitops_ctl.app.checks.device_preview",
     "gitops_ctl.app.checks.new_values",
+    "gitops_ctl.app.checks.raw_data",
     "gitops_ctl.devices.config.validation.spec",
     "gitops_ctl.devices.drivers.iosxe.config.driver",
-    "gitops_ctl.workflows.projects.check",
 )
 
 

@@ -6,7 +6,7 @@ Paths are relative to the checkout and use `/`. The empty path is the checkout i
 import json
 import os
 import posixpath
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Final, Protocol
 
@@ -146,6 +146,17 @@ class RecordingFiles:
         if path not in self.contents:
             self.contents[path] = self._files.read_file(path)
         return self.contents[path]
+
+
+class FilesWithout(RecordingFiles):
+    """Leaves files out of directory listings."""
+
+    def __init__(self, files: ProjectFiles, hidden: Collection[str]) -> None:
+        super().__init__(files)
+        self._hidden = hidden
+
+    def list_directory(self, path: str) -> list[str]:
+        return [child for child in super().list_directory(path) if child not in self._hidden]
 
 
 def join_path(base: str, relative: str, origin: Origin) -> str:

@@ -238,6 +238,7 @@ class ResolvedProject:
         root: the path that was resolved, relative to the checkout; empty for the checkout itself.
         skipped: why a device is left out, by name: `managed: false`, or a filter of the module block.
         input_files: every file that was read, relative to the checkout.
+        unchanged: the devices that were read from their resolved files instead, with the path of each by its name.
     """
 
     root: str
@@ -245,6 +246,7 @@ class ResolvedProject:
     problems: tuple[Diagnostic, ...] = ()
     skipped: Mapping[str, str] = field(default_factory=dict)
     input_files: tuple[str, ...] = ()
+    unchanged: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def has_errors(self) -> bool:

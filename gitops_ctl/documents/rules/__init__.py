@@ -1,5 +1,4 @@
 """Validation rules for documents beyond their schemas.
 
-Other packages register their rules in `document_rules` (for one document), `set_rules` (for several), `tree_rules` (for
-other files) or `holds`.
+Other packages register their rules in `document_rules` (for one document), `set_rules` (for several) or `holds`.
 """

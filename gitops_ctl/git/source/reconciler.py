@@ -161,6 +161,11 @@ class GitSourceReconciler:
         if (state := self._states.get(key)) is not None:
             state.poll_requested = True
 
+    def get_resolve_cache(self, key: NamespacedName) -> str:
+        """Return the resolver's cache from the source's last check for stale files; empty if there is none."""
+        state = self._states.get(key)
+        return state.resolved_files.cache if state else ""
+
     async def get_webhook_secret(self, key: NamespacedName) -> bytes | None:
         """Return the secret that signs this source's webhook deliveries, or None if it has none or is unreadable."""
         obj = self._lookup(key)

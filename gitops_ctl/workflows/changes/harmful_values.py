@@ -13,7 +13,7 @@ from gitops_ctl.core.secret_names import is_secret_name
 from gitops_ctl.devices.config.driver import describe_unusable_driver, read_profile
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.validation.configuration import find_secret_leaves
-from gitops_ctl.devices.config.validation.discovery import find_projects
+from gitops_ctl.devices.config.validation.discovery import Resolve, find_projects
 from gitops_ctl.devices.yang.data.leaves import ConfigLeaf, walk_leaves
 from gitops_ctl.devices.yang.text_secrets import list_cli_secrets, list_text_secrets
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -71,7 +71,11 @@ class HarmfulValue:
 
 
 def list_in_data(
-    tree: RepositoryTree, edited: Mapping[str, str], earlier: Mapping[str, str], updates: Sequence[DirectoryUpdate]
+    tree: RepositoryTree,
+    edited: Mapping[str, str],
+    earlier: Mapping[str, str],
+    updates: Sequence[DirectoryUpdate],
+    resolve: Resolve,
 ) -> Iterator[HarmfulValue]:
     """Yield the harmful values of the Network as Code data of a tree.
 
@@ -87,7 +91,7 @@ def list_in_data(
         pattern = build_value_pattern(value) if hint == _CLI_HINT else _build_pattern(value, _get_line(lines, problem))
         return HarmfulValue(problem, value, pattern)
 
-    for project in _list_projects(tree, device_files, updates):
+    for project in _list_projects(tree, device_files, updates, resolve):
         yield from _list_cut(project.problems, lines)
         for device in project.devices:
             yield from (describe(*secret) for secret in _list_device_secrets(device))
@@ -113,7 +117,7 @@ def list_in_data(
 
 
 def _list_projects(
-    tree: RepositoryTree, device_files: Collection[str], updates: Sequence[DirectoryUpdate]
+    tree: RepositoryTree, device_files: Collection[str], updates: Sequence[DirectoryUpdate], resolve: Resolve
 ) -> Iterator[ResolvedProject]:
     """Yield the projects of a tree. Only those that `updates` lack are resolved."""
     read: set[str] = set()
@@ -126,7 +130,7 @@ def _list_projects(
     if not updates:
         roots = {target.root for target in find_resolved_files(tree).devices}
         for root in sorted(filter(is_in_repository, roots)):
-            project = resolve_files(tree.files, root)
+            project = resolve(tree.files, root)
             yield project
             read.update(project.input_files)
 

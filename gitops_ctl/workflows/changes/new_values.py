@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.core.repository.tree_entries import TreeEntry
+from gitops_ctl.devices.config.validation.discovery import Resolve
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import is_manifest
 from gitops_ctl.documents.files.selection import is_document_name
@@ -26,7 +27,7 @@ from gitops_ctl.workflows.changes.harmful_values import (
     list_in_documents,
 )
 from gitops_ctl.workflows.changes.unresolved_secrets import TEMPLATE_SUFFIXES, list_written_secrets, may_hide_secrets
-from gitops_ctl.workflows.projects.resolve import DirectoryUpdate
+from gitops_ctl.workflows.projects.resolve import DirectoryUpdate, resolve_files
 from gitops_ctl.workflows.projects.trees import open_tree
 
 
@@ -37,12 +38,14 @@ def list_new_values(
     *,
     updates: Sequence[DirectoryUpdate] = (),
     cache: DocumentCache | None = None,
+    resolve: Resolve = resolve_files,
 ) -> list[Diagnostic]:
     """Return an error for each written-out secret and cut value that `tree` has and its parents lack. None quotes it.
 
     Args:
         parents: commits. A first commit has none, and a merge has several.
         updates: the resolves that wrote the resolved files of `tree`, if the caller has them. They only save work.
+        resolve: may leave out the devices that a parent has too.
     """
     earlier = [store.links(parent).tree for parent in parents]
     changes = diff_trees(store, earlier[0] if earlier else None, tree)
@@ -54,7 +57,7 @@ def list_new_values(
     edited = {path: text for path, text in texts.items() if text}
     old = {change.path: change.old for change in changes if change.old and change.old.is_file}
     before = {path: _read_data(store, old[path]) for path in edited if path in old}
-    in_data = list_in_data(open_tree(store, tree), edited, before, updates) if edited or updates else ()
+    in_data = list_in_data(open_tree(store, tree), edited, before, updates, resolve) if edited or updates else ()
     in_documents = (list_in_documents(store, path, entries[path], cache) for path in texts)
 
     # Most old values are in the earlier version of a changed file. Only the others need the parents as a whole.
@@ -143,7 +146,7 @@ class _EarlierTree(_EarlierFiles):
         return self._resolved.has(found.value)
 
     def _list_resolved_secrets(self) -> Iterator[str]:
-        for found in list_in_data(open_tree(self._store, self._tree), dict(self._texts), {}, ()):
+        for found in list_in_data(open_tree(self._store, self._tree), dict(self._texts), {}, (), resolve_files):
             if found.problem.code is ErrorCode.PLAIN_SECRET:
                 yield found.value
 

@@ -3,6 +3,7 @@
 import posixpath
 from collections.abc import Collection, Sequence
 
+from gitops_ctl.devices.config.validation.discovery import Resolve
 from gitops_ctl.devices.config.validation.repository import check_projects
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
@@ -16,7 +17,12 @@ from gitops_ctl.workflows.projects.resolve import resolve_files
 
 
 def check_all_projects(
-    files: ProjectFiles, *, documents: Sequence[Document], data_files: Collection[str], needs_resolved_files: bool
+    files: ProjectFiles,
+    *,
+    documents: Sequence[Document],
+    data_files: Collection[str],
+    needs_resolved_files: bool,
+    resolve: Resolve = resolve_files,
 ) -> list[ProjectReport]:
     """Validate every Network as Code project of devices or controllers, and return a report for each.
 
@@ -30,7 +36,7 @@ def check_all_projects(
         files,
         documents=documents,
         data_files=select_device_files(files, data_files),
-        resolve=resolve_files,
+        resolve=resolve,
         needs_resolved_files=needs_resolved_files,
     )
     return [*devices, *controllers]

@@ -5,7 +5,7 @@ file is no longer as it was written. If that cannot give the result of a full re
 be created or removed, it starts again with all devices. Only a result without errors is cached.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
@@ -16,14 +16,14 @@ from gitops_ctl.devices.config.explain.deleted_record import record_deleted_valu
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import ProjectFinding, describe_findings, list_findings
 from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
-from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.files import FilesWithout, ProjectFiles
 from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
 from gitops_ctl.documents.nac.model import Override, ResolvedProject
 from gitops_ctl.documents.nac.overrides import list_files
 from gitops_ctl.documents.nac.resolve import DeviceSelection, resolve_project
 from gitops_ctl.workflows.projects.resolve_cache import (
-    FilesWithout,
     KnownFile,
     KnownResult,
     ResolveCache,
@@ -79,14 +79,24 @@ def plan_update(
     options: ExportOptions = ExportOptions(),
     *,
     uncommitted: Collection[str] = (),
+    documents: Sequence[Document] = (),
 ) -> DirectoryUpdate:
     """Return the changes that bring the resolved files of a project up to date, and update `cache`. Nothing is written.
 
     The changes are those of a full resolve, whatever `cache` holds. Of `options`, only `enforces` may be set.
     The cache has no warnings, so the devices of the `uncommitted` files are resolved in any case.
+    `documents` are resolved files that need not be parsed again.
     """
     key = target.cache_key
-    plan = partial(_plan_changed, files, target, options=options, uncommitted=uncommitted, validates=cache.validates)
+    plan = partial(
+        _plan_changed,
+        files,
+        target,
+        options=options,
+        uncommitted=uncommitted,
+        documents=documents,
+        validates=cache.validates,
+    )
     result = plan(cache.results.get(key, KnownResult())) or plan(KnownResult())
     assert result is not None  # without an earlier result, all devices are resolved
     update, known = result
@@ -95,13 +105,14 @@ def plan_update(
     return update
 
 
-def _plan_changed(
+def _plan_changed(  # noqa: PLR0913 - the arguments of `plan_update`
     files: ProjectFiles,
     target: ResolveTarget,
     known: KnownResult,
     *,
     options: ExportOptions,
     uncommitted: Collection[str],
+    documents: Sequence[Document],
     validates: bool,
 ) -> tuple[DirectoryUpdate, KnownResult | None] | None:
     """Plan the update by resolving only the devices that changed since `known`.
@@ -131,6 +142,7 @@ def _plan_changed(
         target.directory,
         source=target.source,
         options=replace(options, record=record_deleted_values),
+        documents=documents,
     )
     # A new file takes its namespace from the others, and a first secret its Secret. A surplus file may be a copy.
     gains_secret = any(

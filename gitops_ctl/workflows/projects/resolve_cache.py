@@ -1,6 +1,6 @@
 """The results of earlier resolves, and the comparison of a checkout with them. No driver is loaded for this."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -9,7 +9,7 @@ from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.device_inputs import find_device_inputs
 from gitops_ctl.documents.nac.export import plan_export
-from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.files import FilesWithout, ProjectFiles, RecordingFiles
 from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
 from gitops_ctl.documents.nac.model import NacError, Override, ResolvedProject
 from gitops_ctl.workflows.projects.trees import RepositoryTree, ResolveTarget, find_resolved_files, open_work_tree
@@ -125,14 +125,3 @@ def digest_resolved_file(files: ProjectFiles, path: str) -> str:
         if files.is_file(path):
             return compute_digest(files.read_file(path))
     return ""
-
-
-class FilesWithout(RecordingFiles):
-    """Leaves files out of directory listings."""
-
-    def __init__(self, files: ProjectFiles, hidden: Collection[str]) -> None:
-        super().__init__(files)
-        self._hidden = hidden
-
-    def list_directory(self, path: str) -> list[str]:
-        return [child for child in super().list_directory(path) if child not in self._hidden]

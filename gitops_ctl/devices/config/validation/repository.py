@@ -14,7 +14,7 @@ from gitops_ctl.devices.consequences.cabling import Cable
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import find_stale_files, report_lost_source
-from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.files import FilesWithout, ProjectFiles
 from gitops_ctl.documents.nac.model import ProjectReport
 
 MAX_STALE_DIAGNOSTICS: Final = 10
@@ -57,7 +57,8 @@ def _check_project(
     if lost := [problem for item in discovered.documents if (problem := report_lost_source(files, item.file, root))]:
         yield from _fold(lost)
         return
-    problems = validate_project(project)
+    resolved = replace(project, devices=tuple(item for item in project.devices if item.name not in project.unchanged))
+    problems = validate_project(resolved)
     yield from problems
     for path in discovered.unread_files:
         message = f"the project in {root or '.'} does not read this file"
@@ -66,8 +67,9 @@ def _check_project(
     if any(problem.is_error for problem in problems):
         return
     yield from check_links(project.devices, cables)
+    others = FilesWithout(files, set(project.unchanged.values()))
     for directory in sorted({posixpath.dirname(document.file) for document in discovered.documents}):
-        yield from _fold(find_stale_files(project, files, directory, discovered.documents))
+        yield from _fold(find_stale_files(resolved, others, directory, discovered.documents))
     if project.devices and not discovered.documents:
         yield Diagnostic(
             ErrorCode.NAC_RESOLVED_STALE,

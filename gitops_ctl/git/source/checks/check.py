@@ -10,7 +10,6 @@
 * It runs in a sandboxed child process and never contacts a cluster.
 """
 
-import stat
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -39,7 +38,6 @@ from gitops_ctl.documents.loader import Document, Loaded, LoadLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.rules.references import ReferenceNode, collect_references
 from gitops_ctl.documents.rules.set_rules import validate_set
-from gitops_ctl.documents.rules.tree_rules import check_tree
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.source.checks.completion_plan import decide_completion, merge_pull
 from gitops_ctl.git.source.checks.consent_offer import build_offer
@@ -47,7 +45,7 @@ from gitops_ctl.git.source.checks.device_comparison import PullChange, PullDevic
 from gitops_ctl.git.source.checks.emergency import add_emergency, list_emergency_warnings
 from gitops_ctl.git.source.checks.ignores import narrow_ignores
 from gitops_ctl.git.source.checks.job_plans import list_applied, list_due, list_refusals, list_wanted, plan_merge
-from gitops_ctl.git.source.checks.merge_rules import apply_merge_rules
+from gitops_ctl.git.source.checks.merge_rules import apply_data_rules, apply_merge_rules
 from gitops_ctl.git.source.checks.model import (
     MAX_PATHS,
     MAX_TOUCHED,
@@ -91,7 +89,6 @@ DEVICES: Final = frozenset({DEVICE, TALOS_MACHINE})
 
 _MAX_POLICY_LINES: Final = 50
 _TALOS_CLUSTER: Final = GroupKind(ICHOR_GROUP, "TalosCluster")
-_Revision: TypeAlias = tuple[DocumentSet, Sequence[FileEntry]]
 _Key: TypeAlias = tuple[str, str, str, str, ObjectId | None]
 
 
@@ -167,8 +164,8 @@ class _PullCheck:
         base, head = self._load_sets(base_files, head_files)
         base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
         diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
-        diagnostics += self._check_data((base, base_files), (head, head_files))
         change = self._build_change(merged, base, head, trial)
+        diagnostics += apply_data_rules(change, request)
         change = replace(change, has_errors=bool(merged.conflicts) or any(item.is_error for item in diagnostics))
         report = self._judge(change, trial, incoming, _Findings(merged.conflicts, changed, diagnostics, rendered))
         return add_emergency(self._add_trust(report, incoming, trial, changed), trial)
@@ -244,8 +241,8 @@ class _PullCheck:
         result = compare_renders(self._check_request, sides[0], sides[1])
         # That a changed Sync was not rendered or checked is worth saying even if its base was not either.
         unchecked = (ErrorCode.REMOTE_UNAVAILABLE, ErrorCode.LIBRARY_MISSING)
-        known = {_get_key(item) for item in result.base.diagnostics if item.code not in unchecked}
-        diagnostics = [item for item in result.head.diagnostics if _get_key(item) not in known]
+        known = {identify_diagnostic(item) for item in result.base.diagnostics if item.code not in unchecked}
+        diagnostics = [item for item in result.head.diagnostics if identify_diagnostic(item) not in known]
         return result.base.documents, result.head.documents, diagnostics, result.touched
 
     def _add_trust(
@@ -323,10 +320,12 @@ class _PullCheck:
         self, base: DocumentSet, head: DocumentSet, head_files: Sequence[FileEntry]
     ) -> Iterator[Diagnostic]:
         """Yield the head's diagnostics: load and cross-document ones that the base lacks, and all of changed files."""
-        known = {_get_key(diagnostic) for diagnostic in (*base.problems, *base.warnings, *_check_references(base))}
+        known = {
+            identify_diagnostic(diagnostic) for diagnostic in (*base.problems, *base.warnings, *_check_references(base))
+        }
         own = NamespacedName(*self._check_request.source)
         diagnostics = [*head.problems, *head.warnings, *_check_references(head), *check_own_source(head, own=own)]
-        yield from (diagnostic for diagnostic in diagnostics if _get_key(diagnostic) not in known)
+        yield from (diagnostic for diagnostic in diagnostics if identify_diagnostic(diagnostic) not in known)
         accepted = (*base.documents, *base.duplicates)
         checker = PerSyncChecker(head.sync_paths, crds=[document for document in accepted if is_crd(document)])
         old = OldVersions(
@@ -339,24 +338,6 @@ class _PullCheck:
             if (document.file, document.blob) not in same:
                 yield from checker.check(document, before=old.find(document))
         yield from warn_of_unchecked_rules(checker.server_only)
-
-    def _check_data(self, base: _Revision, head: _Revision) -> list[Diagnostic]:
-        """Return the diagnostics of the head's non-manifest files, such as Network as Code data, that the base lacks.
-
-        The base is checked only if the head has any. Generated files that are stale in the base too are still reported.
-        """
-
-        def check(documents: DocumentSet, files: Sequence[FileEntry]) -> list[Diagnostic]:
-            blobs = {file.path: file.id for file in files if stat.S_ISREG(file.mode)}
-            return check_tree(documents, paths=blobs.keys(), read=lambda path: self._store.blob(blobs[path]))
-
-        diagnostics = check(*head)
-        known = {_get_key(diagnostic) for diagnostic in check(*base)} if diagnostics else set()
-        return [
-            item
-            for item in diagnostics
-            if _get_key(item) not in known or (item.code is ErrorCode.NAC_RESOLVED_STALE and item.is_error)
-        ]
 
     def _check_control_files(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Diagnostic]:
         """Validate changed trust policies and consents as documents. They are never put into effect."""
@@ -428,7 +409,7 @@ def _list_conflict_paths(conflicts: Iterable[Sequence[pygit2.IndexEntry | None]]
         yield from (str(side.path) for side in sides if side is not None)
 
 
-def _get_key(diagnostic: Diagnostic) -> _Key:
+def identify_diagnostic(diagnostic: Diagnostic) -> _Key:
     """Identify a diagnostic without its line, so that adding a comment above does not make it new."""
     return diagnostic.code.label, diagnostic.file, diagnostic.message, diagnostic.pointer, diagnostic.object
 

@@ -18,8 +18,20 @@ class MergeFindings:
 
 
 MergeRule: TypeAlias = Callable[[PullChange, PullCheckRequest], MergeFindings]
+DataRule: TypeAlias = Callable[[PullChange, PullCheckRequest], Sequence[Diagnostic]]
 
 _RULES: Final[dict[str, MergeRule]] = {}
+_DATA_RULES: Final[dict[str, DataRule]] = {}
+
+
+def register_data_rule(name: str, rule: DataRule) -> None:
+    """Register a rule for files that are no documents. It runs before the others, and its errors count for them."""
+    _DATA_RULES[name] = rule
+
+
+def apply_data_rules(change: PullChange, request: PullCheckRequest) -> list[Diagnostic]:
+    """Run all registered data rules, and join their diagnostics."""
+    return [problem for rule in _DATA_RULES.values() for problem in rule(change, request)]
 
 
 def register_merge_rule(name: str, rule: MergeRule) -> None:

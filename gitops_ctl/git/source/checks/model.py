@@ -48,6 +48,7 @@ class PullCheckRequest:
         live_state: the cluster's objects that an earlier run has asked for, as JSON; empty if unread.
         completes: the manager pushes the resolved files that the pull request lacks.
         asks_first: if the changed files want the live state of devices, the check only names those.
+        resolve_cache: that of the source's last check for stale files, so that only changed devices are resolved.
     """
 
     repository: str
@@ -75,6 +76,7 @@ class PullCheckRequest:
     live_state: str = ""
     completes: bool = False
     asks_first: bool = False
+    resolve_cache: str = ""
 
 
 @dataclass(frozen=True, slots=True)

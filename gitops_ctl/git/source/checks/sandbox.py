@@ -24,6 +24,7 @@ import pygit2
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused, TransientError
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.remote.errors import wrap_local_errors
 from gitops_ctl.core.sandbox.child import Child, start_child
 from gitops_ctl.core.sandbox.limits import LIMIT_SIGNALS, apply_limits, die_with_parent
@@ -115,6 +116,7 @@ class CheckSandbox:
         deadline_s: the wall and CPU time limit of one check.
         memory_bytes: the child's address space limit.
         list_programs, remotes: see `PullCheckRequest`.
+        get_resolve_cache: returns `PullCheckRequest.resolve_cache` for a GitSource.
         connect_budget: returns a socket to the memory budget that the child's renders share with those of the Syncs.
         spare: if given, the next child is started ahead.
     """
@@ -125,6 +127,7 @@ class CheckSandbox:
     memory_bytes: int = MEMORY_BYTES
     list_programs: Callable[[], Mapping[str, str]] = dict
     remotes: str = ""
+    get_resolve_cache: Callable[[NamespacedName], str] = lambda _source: ""
     connect_budget: Callable[[], socket.socket] | None = None
     spare: SpareCheck | None = None
 
@@ -138,6 +141,7 @@ class CheckSandbox:
         started = (await self.spare.take() if self.spare else None) or await self._start(self.module)
         try:
             await self._start_spare()
+            request = replace(request, resolve_cache=self.get_resolve_cache(NamespacedName(*request.source)))
             message = encode_request(
                 replace(request, programs=self.list_programs(), remotes=self.remotes, budget=started.budget)
             )
