@@ -1,9 +1,11 @@
 """Keeps the own configuration of each device of a large fleet as bytes until that device is resolved.
 
 All data files are read before the first device is resolved. As nodes, those of a large switch take 2 MiB.
+Packing costs CPU, so only a process with a limit on its memory does it, as the manager's checks have.
 """
 
 import marshal
+import resource
 from typing import Any, Final
 
 from gitops_ctl.documents.nac.model import Node, Origin
@@ -32,7 +34,7 @@ class PackedNode(Node):
 
 def pack_devices(documents: list[Node], product: str, *, file_bytes: int, earlier_files: int) -> None:
     """Pack the sections of each device's configuration in the documents of a file, if it is one of many large ones."""
-    if file_bytes < _MIN_FILE_BYTES or earlier_files < _UNPACKED_FILES:
+    if file_bytes < _MIN_FILE_BYTES or earlier_files < _UNPACKED_FILES or not _has_memory_limit():
         return
     for document in documents:
         top = document.find_child(product)
@@ -40,6 +42,10 @@ def pack_devices(documents: list[Node], product: str, *, file_bytes: int, earlie
         if devices and type(devices.value) is list:
             for device in devices.value:
                 _pack_sections(device.find_child("configuration"))
+
+
+def _has_memory_limit() -> bool:
+    return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
 
 
 def _pack_sections(configuration: Node | None) -> None:

@@ -56,6 +56,7 @@ def test_packed_devices_resolve_as_others_do(monkeypatch, is_incremental):
     unpacked = []
     copy_to_layer = packing.PackedNode.copy_to_layer
     monkeypatch.setattr(packing, "_UNPACKED_FILES", 0)
+    monkeypatch.setattr(packing, "_has_memory_limit", lambda: True)
     monkeypatch.setattr(packing, "_MIN_FILE_BYTES", 0)
     monkeypatch.setattr(
         packing.PackedNode, "copy_to_layer", lambda node, layer: unpacked.append(layer) or copy_to_layer(node, layer)
