@@ -1,5 +1,6 @@
 """Plan the commit that gives a pull request its resolved files. This runs in the check's child process."""
 
+import gc
 from collections.abc import Sequence
 
 import pygit2
@@ -36,6 +37,7 @@ class CompletionPlanner:
     def plan(self) -> Completion | None:
         """Return the commit or what prevents it; None if no file has to be written."""
         store = self._store
+        gc.collect()  # the check runs without the collector, and earlier resolves have left cycles
         if stale := find_stale_in_tree(open_commit_tree(store, self._base), self._known):
             files = [path for directory in stale for path in directory.files]
             return Completion(obstacle=Obstacle.STALE_BASE, detail=format_list(files))

@@ -89,10 +89,18 @@ def find_edited_devices(project: EditedProject, results: ResolveCache) -> Edited
         names.update(summary.devices)
     if known.inputs.is_connected or _is_most(names, paths):
         return None
+    return _confirm(EditedDevices(project, known, names), paths)
+
+
+def _confirm(edited: EditedDevices, paths: Set[str]) -> EditedDevices | None:
+    """Add the devices that a new file changes. Return None unless their problems can be told without the others."""
+    project = edited.project
+    after = edited.resolve(project.after)
+    devices = replace(edited, names=edited.names | {device.name for device in after.devices})
+    if _is_most(devices.names, paths):  # as after a new file with shared data
+        return None
 
     # A message about a line that devices share lists them all.
-    after = EditedDevices(project, known, names).resolve(project.after)
-    devices = EditedDevices(project, known, names.union(device.name for device in after.devices))
     before = devices.resolve(project.before)
     return devices if _list_shared_problems(before, project) == _list_shared_problems(after, project) else None
 
