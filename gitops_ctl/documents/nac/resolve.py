@@ -144,7 +144,7 @@ def load_data(files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagn
 
     Files of Kubernetes manifests are skipped. So are invalid files, whose diagnostics are appended to `problems`.
     """
-    documents = []
+    documents: list[Node] = []
     for path in inputs.data_files:
         try:
             loaded = YamlLoader(path, problems).load_documents(read_text(files, path))

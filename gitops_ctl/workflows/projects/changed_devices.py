@@ -82,7 +82,7 @@ def find_edited_devices(project: EditedProject, results: ResolveCache) -> Edited
         return None
 
     names = {name for name, file in known.files.items() if file.path in project.edited}
-    for path in project.edited.intersection(update.project.input_files):
+    for path in project.edited & set(update.project.input_files):
         summary = known.inputs.files.get(path)
         if summary is None or summary.shared:  # even a comment there can make an overridden value count as edited
             return None
