@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
@@ -10,9 +10,6 @@ from gitops_ctl.jobs.state import Key, get_key
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer
-
-if TYPE_CHECKING:  # that module loads the drivers
-    from gitops_ctl.workflows.follow.judge import WatchedConfig
 
 
 @dataclass(frozen=True, eq=False)
@@ -32,13 +29,26 @@ class CachedKind(Mapping[Key, JsonObject]):
         return len(self.informer.cache)
 
 
+class DeviceContact(Protocol):
+    """What is read here of `follow.judge.WatchedConfig`, whose module loads the drivers."""
+
+    @property
+    def id(self) -> ObjectId: ...
+
+    @property
+    def device(self) -> str: ...
+
+    @property
+    def contact(self) -> tuple[str, ...]: ...
+
+
 class ConfigsByDevice:
     """Knows the configurations of each CiscoDevice, so that judging one does not unpack those of the whole fleet."""
 
     def __init__(self) -> None:
         self._ids: dict[Key, set[ObjectId]] = {}
 
-    def note_change(self, change: CacheChange[WatchedConfig]) -> set[NamespacedName]:
+    def note_change(self, change: CacheChange[DeviceContact]) -> set[NamespacedName]:
         """Follow a change of a configuration, and return the devices whose verdict it may change."""
         old, new = change.values
         if old and new and (old.device, old.contact) == (new.device, new.contact):
