@@ -246,6 +246,25 @@ def test_a_switch_that_may_be_behind_all_searched_specs_is_not_written(site, mon
 
 
 @pytest.mark.slow
+def test_a_removal_is_found_behind_any_number_of_commits_that_add_nothing(site, monkeypatch):
+    monkeypatch.setattr(earlier_objects, "_MAX_SPECS_SEARCHED", 1)
+    site.commit(core=f"ntp server {SERVER}")
+    site.run("follow")
+    site.run("pause", "core", "--reason", "night")
+    for line in (f"no ntp server {SERVER}", "ntp server 192.0.2.202", "no ntp server 192.0.2.202"):
+        site.commit(core=line)
+    site.list_waits()
+    site.system.stop_manager()
+    site.lose_records()
+    site.lose_copies()
+    site.delete(*SWITCHES)
+    site.system.start_manager()
+    site.system.wait(30)
+    site.run("resume", "core", "--yes")
+    assert (site.list_waits(), site.list_with_server(SERVER)) == ({"core": "Restored"}, {"core"})
+
+
+@pytest.mark.slow
 def test_a_removed_value_is_named_when_a_switch_is_enforced_again_in_a_rebuilt_cluster(site):
     site.commit(core=f"ntp server {SERVER}")
     site.run("follow")

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Hashable, Iterator
 from dataclasses import replace
 from itertools import islice
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.core.lru import LruCache
@@ -17,6 +17,9 @@ from gitops_ctl.devices.config.outages.guard import OpenStore, get_version
 from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrite
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.yang.plan.model import Change
 
 _MAX_SPECS_SEARCHED: Final = 16
 """Each is parsed and compared, for each device, before the first grant of a rebuilt cluster."""
@@ -89,7 +92,7 @@ class EarlierObjects:
             is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
 
             enforced = _list_enforced_versions(files, version, revision.commit)
-            earlier = list(islice(enforced, _MAX_SPECS_SEARCHED))
+            earlier = _choose_searched(files, enforced, version)
             removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version, sibling_keys)
             return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)), is_partial=any(enforced))
 
@@ -154,6 +157,34 @@ def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit:
             yield version
 
 
+def _choose_searched(
+    files: NetworkFiles, enforced: Iterator[ConfigVersion], version: ConfigVersion
+) -> list[ConfigVersion]:
+    """Take the newest specs, back to one that lacks a value of `version`.
+
+    A device with that value was written after that spec, and so has had the older removals.
+    """
+    chosen: list[ConfigVersion] = []
+    while more := list(islice(enforced, _MAX_SPECS_SEARCHED)):
+        chosen += more
+        if len(more) < _MAX_SPECS_SEARCHED:
+            break
+        if any(change.operation != "remove" for change in _list_data_changes(files, more[-1], version)):
+            break
+    return chosen
+
+
+def _list_data_changes(files: NetworkFiles, earlier: ConfigVersion, version: ConfigVersion) -> Iterator[Change]:
+    # These load the YANG engine, which a manager seldom needs.
+    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
+
+    new = read_device_spec(files.read_object(version))
+    old = replace(read_device_spec(files.read_object(earlier)), id=new.id, device=new.device)
+    for diff in compare_fleets([old], [new], valid_files={new.file}):
+        yield from diff.changes
+
+
 def _list_removed(
     files: NetworkFiles, earlier: Collection[ConfigVersion], version: ConfigVersion, sibling_keys: Collection[str]
 ) -> Iterator[RemovedValue]:
@@ -163,7 +194,6 @@ def _list_removed(
 
     # These load the YANG engine, which a manager seldom needs.
     from gitops_ctl.devices.config.explain.device_data import parse_trail  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.drift_diff import DriftReader  # noqa: PLC0415
     from gitops_ctl.devices.yang.data.tree import format_key  # noqa: PLC0415
@@ -172,12 +202,10 @@ def _list_removed(
     new = read_device_spec(files.read_object(version))
     reader = DriftReader(new.configuration, new.secrets, new.profile)
     for item in earlier:
-        old = replace(read_device_spec(files.read_object(item)), id=new.id, device=new.device)
-        for diff in compare_fleets([old], [new], valid_files={new.file}):
-            for change in diff.changes:
-                # With a pointer, the data says that the node must be absent, and the plan shows it.
-                if change.operation == "remove" and not change.pointer and change.key not in sibling_keys:
-                    key = reader.name_place(change.path, value=change.observed)
-                    trail = () if REDACTED in change.path else parse_trail(change.path, new.profile)
-                    path = tuple(node.node_id for node in trail)
-                    yield RemovedValue(format_key(key), hash_node_path(path) if path else "")
+        for change in _list_data_changes(files, item, version):
+            # With a pointer, the data says that the node must be absent, and the plan shows it.
+            if change.operation == "remove" and not change.pointer and change.key not in sibling_keys:
+                key = reader.name_place(change.path, value=change.observed)
+                trail = () if REDACTED in change.path else parse_trail(change.path, new.profile)
+                path = tuple(node.node_id for node in trail)
+                yield RemovedValue(format_key(key), hash_node_path(path) if path else "")
