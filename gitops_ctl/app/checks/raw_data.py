@@ -2,6 +2,7 @@
 
 import stat
 from collections import defaultdict
+from collections.abc import Collection
 
 import msgspec
 
@@ -54,6 +55,13 @@ class RawDataCheck:
         self.problems = [problem for report in reports for problem in report.problems]
         if not all(map(_is_stale, self.problems)):
             old = {identify_diagnostic(item) for report in self._check(before, change.base) for item in report.problems}
+            known = [
+                item
+                for item in self.problems
+                if item.is_error and not _is_stale(item) and identify_diagnostic(item) in old
+            ]
+            if known:  # they fail no pull request, so they must not keep its resolved files from being compared
+                self.problems = [item for report in self._check(after, change.head, known) for item in report.problems]
             self.problems = [item for item in self.problems if _is_stale(item) or identify_diagnostic(item) not in old]
 
     def resolve_edited(self, files: ProjectFiles, root: str) -> ResolvedProject:
@@ -65,13 +73,16 @@ class RawDataCheck:
         devices = self._edited.get(root)
         return devices.resolve_with_others(files) if devices else resolve_files(files, root)
 
-    def _check(self, files: ProjectFiles, documents: DocumentSet) -> list[ProjectReport]:
+    def _check(
+        self, files: ProjectFiles, documents: DocumentSet, accepted: Collection[Diagnostic] = ()
+    ) -> list[ProjectReport]:
         return check_all_projects(
             files,
             documents=(*documents.documents, *documents.duplicates),
             data_files=documents.data_files,
             needs_resolved_files=True,
             resolve=self._resolve_all,
+            accepted=accepted,
         )
 
 

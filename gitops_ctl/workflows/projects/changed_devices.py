@@ -3,7 +3,8 @@
 import posixpath
 from collections.abc import Sequence, Set
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import partial
+from typing import Final
 
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.devices.config.validation.project import validate_project
@@ -15,6 +16,8 @@ from gitops_ctl.workflows.projects.named_devices import resolve_changed
 from gitops_ctl.workflows.projects.resolve import plan_update
 from gitops_ctl.workflows.projects.resolve_cache import KnownResult, ResolveCache
 from gitops_ctl.workflows.projects.trees import ResolveTarget
+
+_MAX_SINGLE_RESOLVES: Final = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,19 +52,35 @@ class EditedDevices:
         documents = {document.file: document for document in self.project.documents}
         unchanged = {name: file.path for name, file in self.known.files.items() if file.path in paths}
         devices = {device.name: device for device in resolved.devices}
-        devices |= {name: self._read_device(name, documents[path]) for name, path in unchanged.items()}
+        trees = _UnchangedTrees(self, unchanged.keys())
+        devices |= {name: _read_device(name, documents[path], trees) for name, path in unchanged.items()}
         in_order = tuple(devices[name] for name in self.known.inputs.devices if name in devices)
         return replace(resolved, devices=in_order, unchanged=unchanged)
 
-    def _read_device(self, name: str, document: Document) -> ResolvedDevice:
-        configuration = get_object(document.tree, "spec", "source", "inline")
-        product = next(product for product, kind in KIND_BY_PRODUCT.items() if kind == document.id.kind)
-        load_tree = cache(partial(self._resolve_tree, name))
-        return ResolvedDevice(name, document.id.name, Origin(document.file), configuration, load_tree, product=product)
 
-    def _resolve_tree(self, name: str) -> Node:
-        resolved, _ = resolve_changed(self.project.before, self.project.root, self.known, also={name})
-        return resolved.devices[0].tree
+class _UnchangedTrees:
+    """Resolves a device that was read from its resolved file, when a finding needs a place in its data."""
+
+    def __init__(self, edited: EditedDevices, names: Set[str]) -> None:
+        self._edited = edited
+        self._names = names
+        self._devices: dict[str, ResolvedDevice] = {}
+
+    def load(self, name: str) -> Node:
+        if name not in self._devices:
+            # Each resolve reads all data files, and one shared line can bring a finding for each device.
+            names = {name} if len(self._devices) < _MAX_SINGLE_RESOLVES else self._names
+            project = self._edited.project
+            resolved, _ = resolve_changed(project.before, project.root, self._edited.known, also=names)
+            self._devices |= {device.name: device for device in resolved.devices}
+        return self._devices[name].tree
+
+
+def _read_device(name: str, document: Document, trees: _UnchangedTrees) -> ResolvedDevice:
+    configuration = get_object(document.tree, "spec", "source", "inline")
+    product = next(product for product, kind in KIND_BY_PRODUCT.items() if kind == document.id.kind)
+    load_tree = partial(trees.load, name)
+    return ResolvedDevice(name, document.id.name, Origin(document.file), configuration, load_tree, product=product)
 
 
 def find_edited_devices(project: EditedProject, results: ResolveCache) -> EditedDevices | None:

@@ -23,10 +23,12 @@ def check_all_projects(
     data_files: Collection[str],
     needs_resolved_files: bool,
     resolve: Resolve = resolve_files,
+    accepted: Collection[Diagnostic] = (),
 ) -> list[ProjectReport]:
     """Validate every Network as Code project of devices or controllers, and return a report for each.
 
     `documents` must include every resolved file. With `needs_resolved_files`, a project without any is an error.
+    The `accepted` errors of devices hide no stale file.
     """
     files = RecordingFiles(files)
     controllers = check_controller_projects(
@@ -37,6 +39,7 @@ def check_all_projects(
         documents=documents,
         data_files=select_device_files(files, data_files),
         resolve=resolve,
+        accepted=accepted,
         needs_resolved_files=needs_resolved_files,
     )
     return [*devices, *controllers]

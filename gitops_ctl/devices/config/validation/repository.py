@@ -28,17 +28,18 @@ def check_projects(
     data_files: Collection[str],
     resolve: Resolve,
     needs_resolved_files: bool,
+    accepted: Collection[Diagnostic] = (),
 ) -> list[ProjectReport]:
     """Validate each Network as Code project and check that its resolved files are current. Return one report each.
 
     Among `documents`, the CiscoDevices and the fleet policy tell how the devices are cabled. A project without any
     resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository that is still deployed by
-    Terraform can be checked too.
+    Terraform can be checked too. Invalid data is not compared with its resolved files, unless its errors are `accepted`.
     """
     reports = []
     cables = list_cables(documents)
     for discovered in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
-        problems = tuple(_check_project(discovered, files, cables, needs_resolved_files=needs_resolved_files))
+        problems = tuple(_check_project(discovered, files, cables, accepted, needs_resolved_files=needs_resolved_files))
         paths = (
             *discovered.project.input_files,
             *discovered.unread_files,
@@ -50,7 +51,12 @@ def check_projects(
 
 
 def _check_project(
-    discovered: DiscoveredProject, files: ProjectFiles, cables: Sequence[Cable], *, needs_resolved_files: bool
+    discovered: DiscoveredProject,
+    files: ProjectFiles,
+    cables: Sequence[Cable],
+    accepted: Collection[Diagnostic],
+    *,
+    needs_resolved_files: bool,
 ) -> Iterator[Diagnostic]:
     project = discovered.project
     root = discovered.project.root
@@ -64,9 +70,11 @@ def _check_project(
         message = f"the project in {root or '.'} does not read this file"
         hint = "move it into the project's data, or list it in .gitops-ctlignore"
         yield Diagnostic(ErrorCode.NAC_DATA_INVALID, message, path, hint=hint, severity="warning")
-    if any(problem.is_error for problem in problems):
+    errors = [problem for problem in problems if problem.is_error]
+    if any(error not in accepted for error in errors):
         return
-    yield from check_links(project.devices, cables)
+    if not errors:
+        yield from check_links(project.devices, cables)
     others = FilesWithout(files, set(project.unchanged.values()))
     for directory in sorted({posixpath.dirname(document.file) for document in discovered.documents}):
         yield from _fold(find_stale_files(resolved, others, directory, discovered.documents))

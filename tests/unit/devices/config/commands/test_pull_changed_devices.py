@@ -9,6 +9,7 @@ from gitops_ctl.app.stale_files.check import check_commit
 from gitops_ctl.documents.nac.device import DeviceResolver
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.stale_request import StaleRequest
+from gitops_ctl.workflows.projects import changed_devices
 from tests.support.devices.config.nac_checkout import GROUP, PROJECT
 from tests.support.git.source.checks import CheckHarness, build_forge_settings
 
@@ -112,6 +113,34 @@ def test_a_file_that_is_stale_in_the_base_is_reported_although_the_cache_is_olde
     fleet.accept(resolves=False)
     fleet.checkout.write({"nac/data/empty.yaml": "iosxe: {devices: []}\n"})
     assert fleet.check(resolves=False)[0] == [("GC1044", "site/sw4.yaml")]
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("wrong", ["hostnam: sw4", "hostname: ${missing}"], ids=["invalid", "unresolvable"])
+def test_an_error_of_the_base_does_not_hide_a_resolved_file_that_is_edited_by_hand(fleet, wrong):
+    fleet.checkout.edit(SW4, "hostname: sw4", wrong)
+    fleet.accept(resolves=False)
+    fleet.checkout.edit("site/sw5.yaml", "users", "staff")
+    assert ("GC1044", "site/sw5.yaml") in fleet.check(resolves=False)[0]
+
+
+@pytest.mark.ci
+def test_findings_about_many_other_devices_take_one_resolve_of_them(fleet, monkeypatch):
+    monkeypatch.setattr(changed_devices, "_MAX_SINGLE_RESOLVES", 0)
+    fleet.checkout.edit(SW3, "192.0.2.3", "192.0.2.5")
+    assert fleet.check() == ([("GC1045", SW5)], {f"sw{number}" for number in range(1, 7)})
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize(
+    "wrong", ["interfaces: 7", "interfaces: {vlans: [7]}", "interfaces: {vlans: [{id: [], ipv4: x}]}"]
+)
+def test_the_run_that_asks_for_devices_takes_a_resolved_file_of_any_shape(fleet, wrong):
+    files = fleet.read(resolves=False)
+    files["site/sw4.yaml"] = files["site/sw4.yaml"].partition("    inline:")[0] + f"    inline: {{{wrong}}}\n"
+    head = fleet.bench.head(files, signer=fleet.bench.team["ann"])
+    report = check_pull(fleet.bench.order(head, asks_first=True))
+    assert report.only_asks or report.errors
 
 
 @pytest.mark.ci
