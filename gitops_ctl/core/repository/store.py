@@ -34,6 +34,7 @@ LIBRARY_CACHE_BYTES: Final = 2 * 2**20
 """libgit2's process-wide cache is kept small, because hot objects are cached here in parsed form."""
 
 LINK_CACHE_COMMITS: Final = 200_000
+MAX_ANCESTOR_SETS: Final = 8
 
 _KINDS: Final = {ObjectType.COMMIT: "commit", ObjectType.TREE: "tree", ObjectType.BLOB: "blob", ObjectType.TAG: "tag"}
 
@@ -58,6 +59,8 @@ class ObjectStore:
         self._objects = repository.odb
         self.trees = TreeCache(TREE_CACHE_ENTRIES)
         """Stores that are not used at the same time can share one cache."""
+        self.ancestors = LruCache[str, frozenset[str]](MAX_ANCESTOR_SETS)
+        """Those of the commits at which keys are revoked. Each commit of such a key is looked up in them."""
         self._links = LruCache[str, CommitLinks](LINK_CACHE_COMMITS)
 
     @classmethod

@@ -11,7 +11,7 @@ from typing import TypeAlias
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.objects import CommitLinks, RawCommit
-from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.store import MAX_ANCESTOR_SETS, ObjectStore
 from gitops_ctl.trust.recovery.declaration import DeclaredRecovery, find_recovery
 
 RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[DeclaredRecovery, ...]]
@@ -21,7 +21,7 @@ RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[DeclaredRecovery, ...
 class RecoveredStore(ObjectStore):
     """A view of an object store that hides skipped commits: a recovery commit's first parent is reported as its base.
 
-    The base is the last accepted commit before the skipped ones. The view shares the caches of the underlying store.
+    The base is the last accepted commit before the skipped ones. The view shares the objects that the underlying store has read.
 
     Attributes:
         stored: the store with the parents as they are written.
@@ -31,6 +31,7 @@ class RecoveredStore(ObjectStore):
     def __init__(self, store: ObjectStore, recoveries: Iterable[DeclaredRecovery]) -> None:
         self.stored = get_stored(store)
         vars(self).update(vars(self.stored))
+        self.ancestors = LruCache(MAX_ANCESTOR_SETS)  # they lack the skipped commits here
         self.recoveries = {recovery.commit: recovery for recovery in recoveries}
         self._bases = {
             commit: recovery.base

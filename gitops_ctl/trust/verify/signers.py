@@ -5,8 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.history import list_reachable
 from gitops_ctl.core.repository.objects import RawCommit, RawTag
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -128,12 +127,8 @@ def is_distrusted(store: ObjectStore, obj: RawCommit | RawTag, entry: Revocation
 
 def _is_before(store: ObjectStore, commit: str, limit: str) -> bool:
     """Return True if `commit` is an ancestor of `limit`; False if that is unknown."""
-    if not store.contains(limit):
-        return False
-    try:
-        return is_ancestor(store, commit, limit)
-    except NotFound:
-        return False
+    ancestors = store.ancestors.get(limit) or store.ancestors.put(limit, frozenset(list_reachable(store, [limit])))
+    return commit in ancestors
 
 
 def _require_committer(obj: RawCommit | RawTag, *, signer: Signer, policy: TrustPolicy) -> None:

@@ -6,7 +6,11 @@ import pytest
 
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import VerdictCache
+from gitops_ctl.trust.policy.model import Revocation
+from gitops_ctl.trust.recovery.declaration import find_recovery
+from gitops_ctl.trust.recovery.history import RecoveredStore
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
+from gitops_ctl.trust.verify.signers import is_distrusted
 from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import (
@@ -171,3 +175,13 @@ def test_revoking_the_signer_ends_a_recovery_whatever_the_skipped_policy_says(sc
     assert verdict.refused.recover_command == ""
     with ObjectStore.open(scenario.repo.git_dir) as store:
         assert is_signer_revoked(store, RecordedApproval(commit, "bob", NOW), tip=tip, policy_path=POLICY_PATH)
+
+
+def test_a_skipped_commit_is_before_a_revocation_only_in_the_history_as_it_is_stored(scenario, team) -> None:
+    skipped = scenario.repo.commit({"note.txt": "unsigned"})
+    recovery = revert(scenario.repo, scenario.root.commit, signer=team["bob"])
+    entry = Revocation(fingerprint=team["ann"].fingerprint, commit=recovery)
+    with ObjectStore.open(scenario.repo.git_dir) as store:
+        view = RecoveredStore(store, [find_recovery(store, recovery, root=scenario.root.commit)])
+        distrusted = [is_distrusted(own, store.commit(skipped), entry, at=NOW) for own in (store, view)]
+    assert distrusted == [False, True]
