@@ -55,7 +55,8 @@ class Reader:
             return
         line = line.replace("my-login", self.user.login).replace("their-login", self.team.peer.login)
         line = line.replace("~/colleague.pub", str(self.team.peer.public_key))
-        self.printed = self.user.enter(re.sub(r"--timeout=\d+m", "--timeout=2m", line))
+        code = 2 if line.startswith("gitops-ctl trust add") else 0  # it leaves an edit to be signed
+        self.printed = self.user.enter(re.sub(r"--timeout=\d+m", "--timeout=2m", line), code=code)
         if line.startswith("gitops-ctl forge connect"):
             self.team.protect_branch(enable_push=True)
         if line.startswith("git push"):
@@ -72,6 +73,7 @@ class Reader:
 
         wait_for(lambda: "Device configuration" in str(team.call(self.user, "GET", f"/issues/{number}/comments")), True)
         wait_for(lambda: team.get_head(number) != self.user.enter("git rev-parse HEAD").strip(), True)
+        wait_for(lambda: team.get_head(number) in str(team.call(self.user, "GET", f"/issues/{number}/comments")), True)
         team.approve(team.peer, number)
         team.merge(self.user, number)
 

@@ -190,23 +190,27 @@ async def test_a_squash_or_a_rebase_by_the_forge_is_rejected_with_the_hint(forge
     assert "use merge commits" in result.hint
 
 
-async def test_an_edit_in_the_browser_is_rejected_unsigned_as_well_as_signed_by_the_forge(
-    forge: OnForge, tmp_path: Path
-) -> None:
+async def edit_in_browser(forge: OnForge) -> RefusedCommit:
     content = {"content": "eDogMQo=", "message": "by the browser", "branch": "main"}
     output = forge.repo.api("POST", "/contents/clusters/web.yaml", content)
     assert output.status == 201, output
     forge.pull()
     result = refused(await forge.judge())
-    assert (result.commit, result.reason) == (forge.scenario.repo.head("main"), "Unsigned")
-    forge.take_back()
-    signed = forge.scenario.repo.commit(
-        {"clusters/web.yaml": "x: 1\n"}, signer=instance_key(forge.gitea, tmp_path), message="by the browser"
-    )
-    forge.push()
-    result = refused(await forge.judge())
-    assert (result.commit, result.reason) == (signed, "PathNotAuthorised")
+    assert result.commit == forge.scenario.repo.head("main")
+    return result
+
+
+async def test_an_edit_in_the_browser_is_rejected_although_the_forge_signs_it(forge: OnForge) -> None:
+    result = await edit_in_browser(forge)
+    assert result.reason == "PathNotAuthorised"
     assert "use merge commits" in result.hint
+
+
+async def test_an_unsigned_edit_in_the_browser_is_rejected(
+    gitea_unsigned: GiteaHandle, team: Team, tmp_path: Path
+) -> None:
+    async with on_forge(gitea_unsigned, team, tmp_path, forgeKeys=[]) as forge:
+        assert (await edit_in_browser(forge)).reason == "Unsigned"
 
 
 async def test_X16_the_forges_own_key_on_a_merge_with_an_extra_change_is_rejected(
