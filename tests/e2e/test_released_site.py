@@ -1,4 +1,4 @@
-"""The last release runs switches, a rollout that waits and a migration that waits, and gets today's gitops-ctl."""
+"""The last release runs switches, while a commit, a rollout and a migration wait. It then gets today's gitops-ctl."""
 
 import asyncio
 from copy import deepcopy
@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl import __version__
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.json_value import get_list, get_str
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, ROLLOUT, TALOS_OPERATION
 from gitops_ctl.lab.simulators.gnoi.package import write_image
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
@@ -18,14 +18,14 @@ from tests.support.cli.terminal import open_terminal
 from tests.support.cluster.released_program import install_whole_release
 from tests.support.cluster.site import open_empty_site
 from tests.support.clusters.talos.running_cluster import run_cluster
+from tests.support.devices.campus.network import build_xml, read_datastore
 from tests.support.waiting import block_until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
-NAMES = ("access-1", "access-2")
+NAMES = ("access-1", "core")
 READS = {"get", "get-config", "get-schema", "is-syncing", "create-subscription", "close-session"}
 SCP = "<ip><scp><server><enable/></server></scp></ip>"
-VLAN = "iosxe: {global: {configuration: {vlan: {vlans: [{id: 77, name: phones}]}}}}\n"
 VALUES = """\
 apiVersion: helm.toolkit.fluxcd.io/v2
 kind: HelmRelease
@@ -46,6 +46,13 @@ def start_switch_jobs(released, site, switches):
     released.run("follow")
     image = write_image(site.home, "17.18.03.0.1.1").path
     released.run("upgrade", str(image), NAMES[0], "--plan-only", "--yes")
+
+
+def commit_outage(released):
+    """Shut the gateway of the hosts on core without a consent, and return that commit."""
+    released.run("ticket", "core", "interface Vlan10", "shutdown")
+    released.run("commit", "--yes")
+    return released.enter("git rev-parse HEAD").strip()
 
 
 def start_migration(released, site, cluster):
@@ -70,8 +77,10 @@ def read_statuses(site, resource):
 
 
 def read_waits(site):
+    configs = read_statuses(site, IOSXE_CONFIG)
     return {
-        "configs": [status["phase"] for status in read_statuses(site, IOSXE_CONFIG)],
+        "configs": [get_str(status, "grant", "reason") for status in configs],
+        "outages": [list(get_list(status, "grant", "outageCommits")) for status in configs],
         "rollouts": [status["phase"] for status in read_statuses(site, ROLLOUT)],
         "migrations": [status.get("phase") for status in read_statuses(site, TALOS_OPERATION)],
     }
@@ -86,18 +95,49 @@ def list_worker_releases(site):
     return devices + [get_str(status, "observed", "release") for status in read_statuses(site, TALOS_OPERATION)]
 
 
+def build_switches():
+    access, core = (SimulatedSwitch(name, serial=f"FOC-{name}") for name in NAMES)
+    access.edit(SCP)
+    core.edit(build_xml("core"))
+    access.save()
+    core.save()
+    return access, core
+
+
+def list_writes(switch):
+    commands = [command for command in switch.commands if not command.startswith(("show ", "dir "))]
+    return [request for request in switch.requests if request not in READS] + commands
+
+
+def restart_with_todays_program(site, switches):
+    """Return once today's worker has read each switch."""
+    site.run("verify", "HEAD")
+    site.run("down")
+    reads = [switch.requests.count("get-config") for switch in switches]
+
+    site.run("up")
+    block_until(lambda: list_worker_releases(site), holds=lambda found: found == [__version__] * 3, timeout_s=120)
+    site.run("reconcile", "access-1")
+    site.run("reconcile", "core", code=None)  # a held switch is not Ready
+    for switch, earlier in zip(switches, reads, strict=True):
+        assert switch.requests.count("get-config") > earlier
+
+
 def upgrade_site(home, cluster):
     released = open_terminal(home, programs=install_whole_release(LAST_RELEASE.name, home / "released"))
     released.enter("git config --global user.name admin && git config --global user.email admin@example.net")
-    switches = [SimulatedSwitch(name, serial=f"FOC-{name}") for name in NAMES]
-    for switch in switches:
-        switch.edit(SCP)
-        switch.save()
-    waiting = {"configs": ["InSync"] * 2, "rollouts": ["AwaitingApproval"], "migrations": ["AwaitingCNIChange"]}
+    access, core = switches = build_switches()
 
     with SwitchServer() as network, open_empty_site(open_terminal(home), network) as site:
         start_switch_jobs(released, site, switches)
+        held = commit_outage(released)
         start_migration(released, site, cluster)
+        waiting = {
+            "configs": ["Completed", "ConsentRequired"],
+            "outages": [[], [held]],
+            "rollouts": ["AwaitingApproval"],
+            "migrations": ["AwaitingCNIChange"],
+        }
         block_until(lambda: read_waits(site), holds=waiting.__eq__, timeout_s=120)
         plans = read_plans(site)
         software = [deepcopy(switch.operational) for switch in switches]
@@ -105,26 +145,23 @@ def upgrade_site(home, cluster):
             switch.requests.clear()
             switch.commands.clear()
 
-        site.run("verify", "HEAD")
-        site.run("down")
-        site.run("up")
-        block_until(lambda: list_worker_releases(site), holds=lambda found: found == [__version__] * 3, timeout_s=120)
-        for name in NAMES:
-            site.run("reconcile", name)
-
+        restart_with_todays_program(site, switches)
         assert (read_waits(site), read_plans(site)) == (waiting, plans)
-        for switch, before in zip(switches, software, strict=True):
-            assert "get-config" in switch.requests
-            assert set(switch.requests) - READS == set()
-            assert [command for command in switch.commands if not command.startswith(("show ", "dir "))] == []
-            assert switch.operational == before
+        assert (list_writes(access), list_writes(core)) == ([], [])
+        assert [switch.operational for switch in switches] == software
         assert [machine.applies for machine in cluster.machines.values()] == [[], []]
 
-        # The new workers get grants.
-        site.write("data/vlans.nac.yaml", VLAN)
+        # Today's manager lets another change through, and still holds the outage.
+        site.run("ticket", "access-1", "vlan 77", "name phones")
         site.run("commit", "--yes")
         site.run("follow")
-        assert ["phones" in str(switch.peek_running()) for switch in switches] == [True, True]
+        assert read_datastore(access.peek_running()).vlans[77] == "phones"
+        assert (read_waits(site)["outages"], list_writes(core)) == ([[], [held]], [])
+
+        site.run("consent", "waiting", "--only", "outage", code=2)
+        site.run("commit", "--yes")
+        site.run("follow")
+        assert read_datastore(core.peek_running()).shut_gateways == {10}
 
 
 async def test_the_upgrade_writes_to_no_device_and_what_waited_still_waits(tmp_path):
