@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Hashable, Iterator
 from dataclasses import replace
-from itertools import islice
+from itertools import batched
 from typing import TYPE_CHECKING, Any, Final
 
 from gitops_ctl.core.json_value import get_int, get_object, get_str
@@ -19,6 +19,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 if TYPE_CHECKING:
+    from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
     from gitops_ctl.devices.yang.plan.model import Change
 
 _MAX_SPECS_SEARCHED: Final = 16
@@ -162,26 +163,29 @@ def _choose_searched(
 ) -> list[ConfigVersion]:
     """Take the newest specs, back to one that lacks a value of `version`.
 
-    A device with that value was written after that spec, and so has had the older removals.
+    A device with that value is taken to be past that spec, and so to have had the older removals.
     """
     chosen: list[ConfigVersion] = []
-    while more := list(islice(enforced, _MAX_SPECS_SEARCHED)):
-        chosen += more
-        if len(more) < _MAX_SPECS_SEARCHED:
+    for batch in batched(enforced, _MAX_SPECS_SEARCHED, strict=False):
+        chosen += batch
+        if len(batch) < _MAX_SPECS_SEARCHED:
             break
-        if any(change.operation != "remove" for change in _list_data_changes(files, more[-1], version)):
+        changes = _list_data_changes(_read_spec(files, batch[-1]), _read_spec(files, version))
+        if any(change.operation != "remove" for change in changes):
             break
     return chosen
 
 
-def _list_data_changes(files: NetworkFiles, earlier: ConfigVersion, version: ConfigVersion) -> Iterator[Change]:
-    # These load the YANG engine, which a manager seldom needs.
-    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
+def _read_spec(files: NetworkFiles, version: ConfigVersion) -> DeclaredSpec:
+    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415 - it loads the YANG engine
 
-    new = read_device_spec(files.read_object(version))
-    old = replace(read_device_spec(files.read_object(earlier)), id=new.id, device=new.device)
-    for diff in compare_fleets([old], [new], valid_files={new.file}):
+    return read_device_spec(files.read_object(version))
+
+
+def _list_data_changes(old: DeclaredSpec, new: DeclaredSpec) -> Iterator[Change]:
+    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415 - it loads the YANG engine
+
+    for diff in compare_fleets([replace(old, id=new.id, device=new.device)], [new], valid_files={new.file}):
         yield from diff.changes
 
 
@@ -194,15 +198,14 @@ def _list_removed(
 
     # These load the YANG engine, which a manager seldom needs.
     from gitops_ctl.devices.config.explain.device_data import parse_trail  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.drift_diff import DriftReader  # noqa: PLC0415
     from gitops_ctl.devices.yang.data.tree import format_key  # noqa: PLC0415
     from gitops_ctl.devices.yang.plan.former_nodes import hash_node_path  # noqa: PLC0415
 
-    new = read_device_spec(files.read_object(version))
+    new = _read_spec(files, version)
     reader = DriftReader(new.configuration, new.secrets, new.profile)
     for item in earlier:
-        for change in _list_data_changes(files, item, version):
+        for change in _list_data_changes(_read_spec(files, item), new):
             # With a pointer, the data says that the node must be absent, and the plan shows it.
             if change.operation == "remove" and not change.pointer and change.key not in sibling_keys:
                 key = reader.name_place(change.path, value=change.observed)

@@ -101,7 +101,7 @@ def mark_removed_values(config: ConfigState, changes: ChangesSinceRecord) -> Con
     asked = replace(
         asked,
         is_base_unknown=config.is_base_unknown or changes.is_base_unknown,
-        # The oldest searched spec lacks a value of the newest. A device with all values is therefore past it.
+        # The oldest searched spec lacks a value of the newest. A device with all values is taken to be past it.
         may_have_older_values=changes.is_partial and config.plan.counts.total > 0,
     )
     if nodes and config.plan.absent_nodes is None:
