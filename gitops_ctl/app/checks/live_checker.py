@@ -51,8 +51,9 @@ class LiveStateChecker:
     async def check(self, request: PullCheckRequest) -> PullReport:
         """Return the report. If the cluster cannot be read, it has `failed_read`."""
         key = (*request.source, str(request.number), request.head)
-        expected = self._wanted.get(key) or _Wanted()
-        report = await self._run(replace(request, asks_first=self._wanted.get(key) is None), expected)
+        known = self._wanted.get(key)
+        expected = known or _Wanted()
+        report = await self._run(replace(request, asks_first=known is None), expected)
         if report.only_asks:
             expected = _Wanted(report.wanted)
             report = await self._run(request, expected)

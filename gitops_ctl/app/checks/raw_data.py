@@ -52,17 +52,21 @@ class RawDataCheck:
 
         reports = self._check(after, change.head)
         self.overrides = [override for report in reports for override in report.overrides]
-        self.problems = [problem for report in reports for problem in report.problems]
-        if not all(map(_is_stale, self.problems)):
-            old = {identify_diagnostic(item) for report in self._check(before, change.base) for item in report.problems}
-            known = [
-                item
-                for item in self.problems
-                if item.is_error and not _is_stale(item) and identify_diagnostic(item) in old
-            ]
-            if known:  # they fail no pull request, so they must not keep its resolved files from being compared
-                self.problems = [item for report in self._check(after, change.head, known) for item in report.problems]
-            self.problems = [item for item in self.problems if _is_stale(item) or identify_diagnostic(item) not in old]
+        self.problems = self._select_new(_join_problems(reports), change, before, after)
+
+    def _select_new(
+        self, problems: list[Diagnostic], change: PullChange, before: ProjectFiles, after: ProjectFiles
+    ) -> list[Diagnostic]:
+        """Return the problems that the base lacks, and each stale file."""
+        if all(map(_is_stale, problems)):
+            return problems
+        old = set(map(identify_diagnostic, _join_problems(self._check(before, change.base))))
+
+        # The errors of the base fail no pull request, so they must not keep its resolved files from being compared.
+        errors = (item for item in problems if item.is_error and not _is_stale(item))
+        if known := [item for item in errors if identify_diagnostic(item) in old]:
+            problems = _join_problems(self._check(after, change.head, known))
+        return [item for item in problems if _is_stale(item) or identify_diagnostic(item) not in old]
 
     def resolve_edited(self, files: ProjectFiles, root: str) -> ResolvedProject:
         """Resolve a project. Devices that are the same as in the base may be left out."""
@@ -90,6 +94,10 @@ def _open_files(store: ObjectStore, tree: str, request: PullCheckRequest) -> Pro
     limits = TreeLimits(entries=request.entries, depth=request.depth, bytes=MAX_HEAD_BYTES)
     blobs = {file.path: file.id for file in walk_tree(store, tree, limits=limits) if stat.S_ISREG(file.mode)}
     return ListedFiles(blobs, lambda path: store.blob(blobs[path]))
+
+
+def _join_problems(reports: list[ProjectReport]) -> list[Diagnostic]:
+    return [problem for report in reports for problem in report.problems]
 
 
 def _is_stale(problem: Diagnostic) -> bool:

@@ -149,14 +149,14 @@ class _PullCheck:
         base_files = list(walk_tree(store, base_tree, limits=self._limits))
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
         changed = diff_trees(store, merged.before, merged.tree)
-        paths = {file.path for file in changed}
-        edited = self._load_sets(base_files, head_files, includes=paths.__contains__)
 
         verdicts = VerdictCache()
         verdicts.documents = self._cache
         trial = TrialMerge(store, request, policy, merged.tree, verdicts)
         incoming = verify_incoming(trial)
         if request.asks_first and incoming.signed and not request.is_fork and not merged.conflicts:
+            paths = {file.path for file in changed}
+            edited = self._load_sets(base_files, head_files, includes=paths.__contains__)
             asked = compare_devices(replace(self._build_change(merged, *edited, trial), only_asks=True))
             if asked.wanted:
                 return PullReport(wanted=tuple(asked.wanted), only_asks=True)
