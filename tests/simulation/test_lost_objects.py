@@ -8,7 +8,6 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.api.names import DEVICE_RECORDS, SYSTEM_NAMESPACE
-from gitops_ctl.devices.config import earlier_objects
 from gitops_ctl.devices.config.record_store import fetch_records
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
@@ -220,39 +219,15 @@ def test_without_a_record_a_removed_value_is_named_only_where_a_switch_still_has
 
 
 @pytest.mark.slow
-def test_a_switch_that_may_be_behind_all_searched_specs_is_not_written(site, monkeypatch):
-    monkeypatch.setattr(earlier_objects, "_MAX_SPECS_SEARCHED", 1)
-    site.commit(core=f"ntp server {SERVER}", access_1=f"ntp server {SERVER}")
+def test_a_removal_is_found_behind_many_commits_that_leave_a_switch_equal_to_git(site):
+    site.commit(core=f"ntp server {SERVER}; ntp server 192.0.2.202", access_1=f"ntp server {SERVER}")
     site.run("follow")
     site.run("pause", "core", "--reason", "night")
-    site.commit(core=f"no ntp server {SERVER}", access_1=f"no ntp server {SERVER}")
-    site.commit(core="ntp server 192.0.2.202", access_1="ntp server 192.0.2.202")
-    site.list_waits()
-    site.system.stop_manager()
-    site.lose_records()
-    site.lose_copies()
-    site.delete(*SWITCHES)
-    site.system.start_manager()
-    site.system.wait(30)
-    site.run("resume", "core", "--yes")
-    assert (site.list_waits(), site.list_with_server("192.0.2.202")) == ({"core": "Restored"}, {"access-1"})
-
-    # The switch that equals Git takes further changes.
-    site.commit(access_1="ntp server 192.0.2.203")
-    assert (site.list_waits(), site.list_with_server("192.0.2.203")) == ({"core": "Restored"}, {"access-1"})
-
-    site.follow_hint("core")
-    assert (site.list_waits(), site.list_with_server("192.0.2.202")) == ({}, {"core", "access-1"})
-
-
-@pytest.mark.slow
-def test_a_removal_is_found_behind_any_number_of_commits_that_add_nothing(site, monkeypatch):
-    monkeypatch.setattr(earlier_objects, "_MAX_SPECS_SEARCHED", 1)
-    site.commit(core=f"ntp server {SERVER}")
-    site.run("follow")
-    site.run("pause", "core", "--reason", "night")
-    for line in (f"no ntp server {SERVER}", "ntp server 192.0.2.202", "no ntp server 192.0.2.202"):
-        site.commit(core=line)
+    site.commit(core=f"no ntp server {SERVER}; no ntp server 192.0.2.202", access_1=f"no ntp server {SERVER}")
+    for _ in range(9):
+        site.commit(core="ntp server 192.0.2.203")
+        site.commit(core="no ntp server 192.0.2.203")
+    site.commit(core="ntp server 192.0.2.202")
     site.list_waits()
     site.system.stop_manager()
     site.lose_records()
@@ -262,6 +237,7 @@ def test_a_removal_is_found_behind_any_number_of_commits_that_add_nothing(site, 
     site.system.wait(30)
     site.run("resume", "core", "--yes")
     assert (site.list_waits(), site.list_with_server(SERVER)) == ({"core": "Restored"}, {"core"})
+    assert SERVER in site.read_statuses()["core"]["verdict"]["message"]
 
 
 @pytest.mark.slow

@@ -1,13 +1,11 @@
 """Asks Git what an earlier object of a device configuration may have written, where no status tells."""
 
 from collections.abc import Callable, Collection, Hashable, Iterator
-from dataclasses import replace
-from itertools import batched
-from typing import TYPE_CHECKING, Any, Final
+from itertools import chain
+from typing import Any, Final
 
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.core.lru import LruCache
-from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.repository.file_history import list_file_commits, walk_first_parents
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.core.timestamps import from_rfc3339
@@ -18,16 +16,12 @@ from gitops_ctl.devices.config.outages.versions import ConfigVersion, ConfigWrit
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.provenance import AcceptedRevision
 
-if TYPE_CHECKING:
-    from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
-    from gitops_ctl.devices.yang.plan.model import Change
-
-_MAX_SPECS_SEARCHED: Final = 16
-"""Each is parsed and compared, for each device, before the first grant of a rebuilt cluster."""
+_SEARCH_CACHE_BYTES: Final = 4 * 2**20
+"""A search reads each old file once. In the shared cache, these would take the place of the current files."""
 
 
 class EarlierObjects:
-    """Answers each question once for a revision. Its methods are called in a thread, and raise GitopsError."""
+    """Remembers its answers. Its methods are called in a thread, and raise GitopsError."""
 
     def __init__(self, open_store: OpenStore, documents: DocumentCache) -> None:
         self._open_store = open_store
@@ -69,7 +63,7 @@ class EarlierObjects:
         def ask(files: NetworkFiles) -> bool:
             return any(_list_enforced_versions(files, version, revision.commit))
 
-        return self._ask(revision, ("enforced", version), ask)
+        return self._search(revision, declared, ("enforced", version), ask)
 
     def list_changes(
         self, revision: AcceptedRevision, config: ConfigState, declared: DeclaredConfig
@@ -93,20 +87,34 @@ class EarlierObjects:
             is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
 
             enforced = _list_enforced_versions(files, version, revision.commit)
-            earlier = _choose_searched(files, enforced, version)
-            removed = _list_removed(files, dict.fromkeys((*since, *earlier)), version, sibling_keys)
-            return ChangesSinceRecord(is_base_unknown, tuple(dict.fromkeys(removed)), is_partial=any(enforced))
+            removed = _list_removed(files, chain(since, enforced), version, sibling_keys)
+            return ChangesSinceRecord(is_base_unknown, removed)
 
-        return self._ask(revision, ("changes", version, base, sibling_keys), compare)
+        return self._search(revision, declared, ("changes", version, base, sibling_keys), compare)
+
+    def _search[T](
+        self,
+        revision: AcceptedRevision,
+        declared: DeclaredConfig,
+        question: Hashable,
+        read: Callable[[NetworkFiles], T],
+    ) -> T:
+        """Answer from the whole history of a spec. Commits that leave that spec alone do not repeat the search."""
+        key = (revision.source, declared.commit or revision.commit, question)
+        return self._answer(revision, key, read, DocumentCache(limit_bytes=_SEARCH_CACHE_BYTES))
 
     def _ask[T](self, revision: AcceptedRevision, question: Hashable, read: Callable[[NetworkFiles], T]) -> T:
-        key = (revision.source, revision.commit, question)
+        return self._answer(revision, (revision.source, revision.commit, question), read, self._documents)
+
+    def _answer[T](
+        self, revision: AcceptedRevision, key: Hashable, read: Callable[[NetworkFiles], T], documents: DocumentCache
+    ) -> T:
         if (known := self._answers.get(key)) is None:
             if revision.commit != self._cached_commit:
                 self._cache = FileCache()
                 self._cached_commit = revision.commit
             with self._open_store(revision) as store:
-                known = (read(NetworkFiles(store, self._documents, self._cache)),)
+                known = (read(NetworkFiles(store, documents, self._cache)),)
             self._answers.put(key, known)
         answer: T = known[0]
         return answer
@@ -158,57 +166,17 @@ def _list_enforced_versions(files: NetworkFiles, version: ConfigVersion, commit:
             yield version
 
 
-def _choose_searched(
-    files: NetworkFiles, enforced: Iterator[ConfigVersion], version: ConfigVersion
-) -> list[ConfigVersion]:
-    """Take the newest specs, back to one that lacks a value of `version`.
-
-    A device with that value is taken to be past that spec, and so to have had the older removals.
-    """
-    chosen: list[ConfigVersion] = []
-    for batch in batched(enforced, _MAX_SPECS_SEARCHED, strict=False):
-        chosen += batch
-        if len(batch) < _MAX_SPECS_SEARCHED:
-            break
-        changes = _list_data_changes(_read_spec(files, batch[-1]), _read_spec(files, version))
-        if any(change.operation != "remove" for change in changes):
-            break
-    return chosen
-
-
-def _read_spec(files: NetworkFiles, version: ConfigVersion) -> DeclaredSpec:
-    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415 - it loads the YANG engine
-
-    return read_device_spec(files.read_object(version))
-
-
-def _list_data_changes(old: DeclaredSpec, new: DeclaredSpec) -> Iterator[Change]:
-    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415 - it loads the YANG engine
-
-    for diff in compare_fleets([replace(old, id=new.id, device=new.device)], [new], valid_files={new.file}):
-        yield from diff.changes
-
-
 def _list_removed(
-    files: NetworkFiles, earlier: Collection[ConfigVersion], version: ConfigVersion, sibling_keys: Collection[str]
-) -> Iterator[RemovedValue]:
-    """Yield the values of the earlier versions that `version` no longer mentions, and no other object has taken."""
-    if not earlier:
-        return
+    files: NetworkFiles, earlier: Iterator[ConfigVersion], version: ConfigVersion, sibling_keys: Collection[str]
+) -> tuple[RemovedValue, ...]:
+    """Return the values of the earlier versions that `version` no longer mentions, and no other object has taken."""
+    first = next(earlier, None)
+    if first is None:
+        return ()
 
     # These load the YANG engine, which a manager seldom needs.
-    from gitops_ctl.devices.config.explain.device_data import parse_trail  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.drift_diff import DriftReader  # noqa: PLC0415
-    from gitops_ctl.devices.yang.data.tree import format_key  # noqa: PLC0415
-    from gitops_ctl.devices.yang.plan.former_nodes import hash_node_path  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.removed_values import list_removed_values  # noqa: PLC0415
 
-    new = _read_spec(files, version)
-    reader = DriftReader(new.configuration, new.secrets, new.profile)
-    for item in earlier:
-        for change in _list_data_changes(_read_spec(files, item), new):
-            # With a pointer, the data says that the node must be absent, and the plan shows it.
-            if change.operation == "remove" and not change.pointer and change.key not in sibling_keys:
-                key = reader.name_place(change.path, value=change.observed)
-                trail = () if REDACTED in change.path else parse_trail(change.path, new.profile)
-                path = tuple(node.node_id for node in trail)
-                yield RemovedValue(format_key(key), hash_node_path(path) if path else "")
+    specs = (read_device_spec(files.read_object(item)) for item in chain([first], earlier))
+    return tuple(list_removed_values(specs, read_device_spec(files.read_object(version)), sibling_keys))

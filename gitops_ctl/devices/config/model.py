@@ -106,7 +106,6 @@ class ConfigState:
         is_base_unknown: an earlier object may have written another commit than `base_commit`.
         former_nodes: `grant.formerNodes`.
         left_values: the keys that Git has removed and the device may have. No plan shows them, as nothing owns them.
-        may_have_older_values: it differs from Git, and Git was not searched as far back as it may be behind.
     """
 
     key: NamespacedName
@@ -153,7 +152,6 @@ class ConfigState:
     is_base_unknown: bool = False
     former_nodes: tuple[str, ...] = ()
     left_values: tuple[str, ...] = ()
-    may_have_older_values: bool = False
 
     @property
     def current_grant(self) -> Grant | None:
@@ -292,14 +290,10 @@ class RemovedValue(NamedTuple):
 
 
 class ChangesSinceRecord(NamedTuple):
-    """`ConfigState.is_base_unknown`, and the values of earlier specs that a device may still have, as Git tells them.
-
-    `is_partial`: Git has enforced specs that are older than those that were searched.
-    """
+    """`ConfigState.is_base_unknown`, and the values of earlier specs that a device may still have, as Git tells them."""
 
     is_base_unknown: bool = False
     removed: tuple[RemovedValue, ...] = ()
-    is_partial: bool = False
 
 
 class SeenCommit(NamedTuple):

@@ -98,12 +98,7 @@ def mark_removed_values(config: ConfigState, changes: ChangesSinceRecord) -> Con
     if not config.has_lost_ownership or config.plan is None:
         return asked
 
-    asked = replace(
-        asked,
-        is_base_unknown=config.is_base_unknown or changes.is_base_unknown,
-        # The oldest searched spec lacks a value of the newest. A device with all values is taken to be past it.
-        may_have_older_values=changes.is_partial and config.plan.counts.total > 0,
-    )
+    asked = replace(asked, is_base_unknown=config.is_base_unknown or changes.is_base_unknown)
     if nodes and config.plan.absent_nodes is None:
         return replace(asked, plan=None)
     absent = set(config.plan.absent_nodes or ())

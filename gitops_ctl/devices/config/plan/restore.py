@@ -4,8 +4,7 @@ The backup does not know what was written, rolled back or consented to after it 
 has nothing to repeat. Any other waits for a consent to its plan, whose digest is new with the object's UID.
 
 Without a backup, a plan that cannot disturb traffic goes on too. But a plan shows only the removals of what is owned, so
-a device that may have values which Git has removed waits even if its plan is empty. So does one that
-differs from Git, if Git was not searched back to its first spec.
+a device that may have values which Git has removed waits even if its plan is empty.
 """
 
 import shlex
@@ -38,8 +37,7 @@ def decide_restore_state(config: ConfigState, declaration: DeclaredConfig) -> Re
     is_in_sync = plan is not None and not (plan.counts.total or plan.blockers or plan.saves_startup)
     # Under `report` a person reviews the plan before enforcing it, but cannot see that a CLI block was sent.
     is_only_compared = plan is not None and config.drift_policy == "report" and not plan.counts.cli
-    may_write = config.is_harmless and not config.may_have_older_values
-    is_harmless = _is_without_backup(config, declaration) and (may_write or config.is_in_sync)
+    is_harmless = _is_without_backup(config, declaration) and (config.is_harmless or config.is_in_sync)
     if config.is_settled or is_in_sync or is_only_compared or is_harmless:
         return "Released"
     return "Held"
@@ -74,6 +72,4 @@ def describe_restore_hold(config: ConfigState, declaration: DeclaredConfig) -> s
     cause = "the restored backup does not know the latest writes"
     if _is_without_backup(config, declaration):
         cause = "no record tells which commit the device has"
-    if config.may_have_older_values:
-        cause += ", so it may still have values that Git removed long ago"
     return f"{cause}, and the plan has {counts.total} changes{blocks}. Review them, {ending}"

@@ -89,7 +89,6 @@ def test_a_halt_outlasts_all_objects_of_its_commit_and_ends_with_a_success():
     [
         (a_plan(), {"is_base_unknown": True}, "Restored"),
         (a_plan(harmless=True), {"is_base_unknown": True}, "Canary"),
-        (a_plan(harmless=True), {"is_base_unknown": True, "may_have_older_values": True}, "Restored"),
         (a_plan(changes=0), {"is_base_unknown": True}, "NoChanges"),
         (a_plan(changes=0), {"left_values": ("vlan.vlans[id=30]",)}, "Restored"),
         (a_plan().model_copy(update={"counts": ChangeCounts(cli=1)}), {}, "Restored"),
