@@ -224,8 +224,10 @@ class HostNeeds:
     @cached_property
     def passage(self) -> tuple[Outcome, PacketSet]:
         """What the lists of the gateways do to the traffic beyond the subnet, and the requests that get an answer."""
+        return self._pass_gateways(select_beyond(self.subnet))
+
+    def _pass_gateways(self, beyond: PacketSet) -> tuple[Outcome, PacketSet]:
         outcome = Outcome()
-        beyond = select_beyond(self.subnet)
         if not any(item.inbound or item.outbound for item in self.gateways):
             return build_success(), beyond
 
@@ -243,8 +245,9 @@ class HostNeeds:
     def follow_way_out(self, target: Target) -> Outcome:
         """Follow a route out. What the gateway's own lists take is their purpose, as long as they admit anything."""
         if target != WAY_OUT:
-            requests = self.passage[1] & _BEGINNING & build_packets(destination=((target.address, target.address),))
-            return self._send_out(target, requests or select_web(self.subnet, target))
+            address = build_packets(destination=((target.address, target.address),))
+            _, answered = self._pass_gateways(select_beyond(self.subnet) & address)
+            return self._send_out(target, (answered & _BEGINNING) or select_web(self.subnet, target))
 
         # If no list on the way stops the web, that stands for all traffic, and costs much less.
         if self._web and (outcome := self._send_out(target, self._web)).is_whole:

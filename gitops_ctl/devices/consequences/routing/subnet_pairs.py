@@ -101,17 +101,23 @@ def _list_filtered_pairs(subnets: Sequence[HostSubnet], edit: ListEdit) -> Itera
     behind = [index for index, item in enumerate(subnets) if edit.place in item.after.gateways]
     everyone = range(len(subnets))
     receivers = everyone if edit.is_inbound or edit.is_transit else behind
+    destinations = _collect_destinations(edit.denied)
+    candidates = [index for index in receivers if _overlaps(destinations, subnets[index].after.subnet)]
+    if not candidates:
+        return
+
     for index in behind if edit.is_inbound and not edit.is_transit else everyone:
         sender = subnets[index]
         own = build_packets(source=((sender.after.subnet.first, sender.after.subnet.last),))
-        if not (denied := _collect_destinations(edit.denied & own)):
+        denied = _collect_destinations(edit.denied & own)
+        concerned = [other for other in candidates if _overlaps(denied, subnets[other].after.subnet)]
+        if not concerned:
             continue
         passing = [_collect_destinations(edit.passing & own & segments) for segments in _SEGMENTS]
         routers = _collect_routers(sender.after)
         is_first = edit.is_inbound and edit.place in sender.after.gateways
-        for other in receivers:
-            subnet = subnets[other].after.subnet
-            is_closed = _overlaps(denied, subnet) and not all(_overlaps(item, subnet) for item in passing)
+        for other in concerned:
+            is_closed = not all(_overlaps(item, subnets[other].after.subnet) for item in passing)
             if is_closed and (is_first or is_on_path(routers, other)):
                 yield index, other
 
