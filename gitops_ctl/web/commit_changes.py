@@ -10,7 +10,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
-from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_diff import compare_pairs
 from gitops_ctl.devices.config.explain.device_spec import DeclaredSpec
 from gitops_ctl.trust.checkout import open_checkout
 from gitops_ctl.web.changes import ShownChange, show_diff
@@ -22,20 +22,26 @@ _CACHED_COMMITS: Final = 4
 
 @dataclass(frozen=True, slots=True)
 class CommitChanges:
-    """The device configurations that a commit changed from its first parent. `show` diffs one, on first use."""
+    """The device configurations that a commit changed from its first parent. `show` diffs each on first use."""
 
     specs: ChangedSpecs
     _shown: dict[ObjectId, ShownChange] = field(default_factory=dict)
 
-    def show(self, spec: DeclaredSpec) -> ShownChange:
-        if spec.id not in self._shown:
-            sides = (self.specs.before, self.specs.after)
-            old, new = (next((item for item in side if item.id == spec.id), None) for side in sides)
-            if old is None and new is not None:  # a renamed device is compared with what it had under its old name
-                former = new.id._replace(name=new.former_name)
-                old = next((item for item in self.specs.before if item.id == former), None)
-            self._shown[spec.id] = show_diff(compare_specs(old, new))
-        return self._shown[spec.id]
+    def show(self, specs: Sequence[DeclaredSpec]) -> list[ShownChange]:
+        missing = [spec.id for spec in specs if spec.id not in self._shown]
+        # The status of a device names an error in the data that the commit leaves alone.
+        files = {spec.file for spec in self.specs.after}
+        diffs = compare_pairs(map(self._find_versions, missing), valid_files=files)
+        self._shown.update(zip(missing, map(show_diff, diffs), strict=True))
+        return [self._shown[spec.id] for spec in specs]
+
+    def _find_versions(self, name: ObjectId) -> tuple[DeclaredSpec | None, DeclaredSpec | None]:
+        sides = (self.specs.before, self.specs.after)
+        old, new = (next((item for item in side if item.id == name), None) for side in sides)
+        if old is None and new is not None:  # a renamed device is compared with what it had under its old name
+            former = new.id._replace(name=new.former_name)
+            old = next((item for item in self.specs.before if item.id == former), None)
+        return old, new
 
 
 @dataclass(frozen=True, slots=True)

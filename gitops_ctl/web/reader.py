@@ -232,7 +232,7 @@ class ViewReader:
 
     async def show_changes(self, changes: CommitChanges, specs: Sequence[DeclaredSpec]) -> list[ShownChange]:
         async with self._diff_lock:
-            return await asyncio.to_thread(lambda: [changes.show(spec) for spec in specs])
+            return await asyncio.to_thread(changes.show, specs)
 
     async def read_configuration(self, config: JsonObject) -> ShownConfiguration:
         """Fetch a whole device configuration, and format its data and its pending changes for a page.

@@ -14,5 +14,5 @@ def build_spec(name, annotations):
 
 def test_a_renamed_device_is_compared_with_its_old_name():
     old, new = build_spec("access-1", {}), build_spec("floor-1", {ANNOTATION_TAKES_OVER: "access-1/uid"})
-    lines = CommitChanges(ChangedSpecs((), (old,), (new,), frozenset())).show(new).lines
-    assert [line for line in lines if not line.startswith("!")] == ["~ system.hostname: access-1 -> floor-1"]
+    (shown,) = CommitChanges(ChangedSpecs((), (old,), (new,), frozenset())).show([new])
+    assert [line for line in shown.lines if not line.startswith("!")] == ["~ system.hostname: access-1 -> floor-1"]

@@ -7,6 +7,7 @@ keys of the data. `compare_fleets` pairs the configurations of two revisions, an
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final, TypeAlias
 
 import msgspec
@@ -130,17 +131,21 @@ def compare_fleets(
         with_trees: False keeps the data trees, from which commands are rendered, only for the first changes. A large
             comparison can then use several cores.
     """
-
-    def compare(pairs: Sequence[_SpecPair]) -> list[DeviceDiff]:
-        comparer = _FleetComparer(valid_files, with_trees)
-        return [_compare_objects(old, new, comparer.compare) for old, new in pairs]
-
+    compare = partial(compare_pairs, valid_files=valid_files, with_trees=with_trees)
     pairs = _pair_specs(before, after)
     processes = 1 if with_trees else count_processes(len(pairs) // _DEVICES_PER_PROCESS)
     diffs = map_slices(compare, pairs, processes=processes)
 
     changed = [diff for diff in diffs if not diff.is_empty]
     return sorted(changed, key=lambda diff: (diff.namespace, split_numbers(diff.name)))
+
+
+def compare_pairs(
+    pairs: Iterable[_SpecPair], *, valid_files: Collection[str] = (), with_trees: bool = True
+) -> list[DeviceDiff]:
+    """Return what `compare_specs` does for each pair. A change that several have is rendered once."""
+    comparer = _FleetComparer(valid_files, with_trees)
+    return [_compare_objects(old, new, comparer.compare) for old, new in pairs]
 
 
 def _pair_specs(before: Sequence[DeclaredSpec], after: Sequence[DeclaredSpec]) -> list[_SpecPair]:
