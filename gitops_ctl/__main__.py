@@ -14,6 +14,7 @@ _WITHOUT_COLLECTOR = ("check", "commit", "plan", "ticket")
 """These pause the garbage collector for their work. Resumed, it would search all that they built just before they end."""
 _RARE_COLLECTIONS = (200_000, 50, 100)
 """By default, the collector would search the modules, and the data of many switches, again and again."""
+_FLEET_COMMANDS = ("diff", "nac", "onboard", "try")
 _SHORT_COMMANDS = (
     *("check", "commit", "plan", "ticket", "verify"),
     *("events", "explain", "follow", "history", "search", "status"),
@@ -51,7 +52,7 @@ def _tune_interpreter(arguments: list[str]) -> None:
         make_imports_lazy()
     if command in _WITHOUT_COLLECTOR:
         gc.disable()
-    elif is_short or command == "try":
+    elif is_short or command in _FLEET_COMMANDS:
         gc.set_threshold(*_RARE_COLLECTIONS)
 
 

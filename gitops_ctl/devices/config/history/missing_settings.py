@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from gitops_ctl.devices.config.explain.raw_data import build_raw_value
@@ -12,6 +13,7 @@ from gitops_ctl.devices.yang.partial.entries import list_incomplete_nodes
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.secret_mask import has_masked
+from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import list_needed_nodes, validate_and_render
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, format_path
 from gitops_ctl.documents.nac.model import ResolvedDevice
@@ -45,7 +47,7 @@ class MissingSettings:
         self.needed_nodes = list_needed_nodes(state.imported.configuration, state.profile)
         self._state = state
 
-        self._desired, self._known_problems = self._inspect(device)
+        self._desired, self._diagnostics = self._render(device)
         self._new_pointers: set[str] = set()
         self._declared_pointers: set[str] = set()
         self._sort_pointers(validate_and_render(state.imported.configuration, state.profile)[0], self._desired)
@@ -53,8 +55,8 @@ class MissingSettings:
 
     def find_problem(self, edited: ResolvedDevice, settings: Sequence[MissingSetting]) -> str:
         """Return why the data with these settings must not be committed, or "" if it is valid and writes nothing."""
-        desired, problems = self._inspect(edited)
-        if problems := problems - self._known_problems:
+        desired, diagnostics = self._render(edited)
+        if problems := self._list_problems(edited, desired, diagnostics) - self._known_problems:
             return min(problems)
         if path := next(_list_dropped(self._desired, desired, ""), None):
             return f"the data would no longer declare {path}"
@@ -67,12 +69,20 @@ class MissingSettings:
             return "it has no effect in the device's own configuration"
         return ""
 
-    def _inspect(self, device: ResolvedDevice) -> tuple[DesiredConfig, set[str]]:
-        """Render a device's data. Also return its diagnostics, its writes, and the commands that it has in part."""
-        profile = self._state.profile
-        desired, found = validate_and_render(device.configuration, profile, secret_pointers=device.secret_pointers)
-        checked = self.dialect.check_data(device.configuration, profile, device.secret_pointers)
-        problems = {item.message for item in found}
+    @cached_property
+    def _known_problems(self) -> set[str]:
+        """Only a device that lacks something needs them."""
+        return self._list_problems(self.device, self._desired, self._diagnostics)
+
+    def _render(self, device: ResolvedDevice) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+        return validate_and_render(device.configuration, self._state.profile, secret_pointers=device.secret_pointers)
+
+    def _list_problems(
+        self, device: ResolvedDevice, desired: DesiredConfig, diagnostics: Sequence[MappingDiagnostic]
+    ) -> set[str]:
+        """Return the diagnostics of a device's data, its writes, and the commands that it has in part."""
+        checked = self.dialect.check_data(device.configuration, self._state.profile, device.secret_pointers)
+        problems = {item.message for item in diagnostics}
         problems.update(item.message for item in checked if item.severity == "error")
 
         observed = self._state.parse()
@@ -81,7 +91,7 @@ class MissingSettings:
                 problems.add(f"it would {change.operation} {change.path} on the device")
         for trail in list_incomplete_nodes(desired, observed, self.dialect.modes):
             problems.add(f"it is only a part of {format_path(trail)}")
-        return desired, problems
+        return problems
 
     def _sort_pointers(self, imported: ConfigNode, desired: ConfigNode | None) -> None:
         """Note which places of the import give new YANG nodes. The data may declare a node through another key."""
