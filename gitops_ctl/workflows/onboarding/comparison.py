@@ -34,8 +34,17 @@ _SETTLE_S: Final = 20.0
 _NEIGHBORS_S: Final = 10.0
 """How long the first samples are awaited. A large fleet gets the rest of them in the background."""
 
-_WaitingDevices: TypeAlias = dict[str, tuple[OnboardedDevice, bool]]
-"""Devices by the API path of their configuration, each with True if it was asked for a new comparison."""
+
+class _WaitingDevice(NamedTuple):
+    """`is_asked` for a new comparison. `generation` is the last one that the worker was seen to have observed."""
+
+    device: OnboardedDevice
+    is_asked: bool
+    generation: int = 0
+
+
+_WaitingDevices: TypeAlias = dict[str, _WaitingDevice]
+"""By the API path of their configuration."""
 
 
 class _ListedConfig(NamedTuple):
@@ -104,22 +113,25 @@ def _awaits_sample(device: JsonObject) -> bool:
 
 
 async def _poll_comparisons(client: KubeClient, waiting: _WaitingDevices, token: str, *, unfinished_limit: int) -> bool:
-    """Read configurations in turn, until that many were unfinished. Return True if any comparison is final.
+    """Read configurations in turn, until that many were unfinished. Return True if the worker has made progress.
 
-    A device with a final comparison leaves `waiting`, and another that was read goes to its end.
+    A device with a final comparison leaves `waiting`, and another that was read goes to its end. The first comparison
+    of a large site is not final, because its spec is then packed. That alone can take the whole time limit.
     """
-    count_before = len(waiting)
+    has_progress = False
     unfinished = 0
     for path in list(waiting):
-        device, is_asked = waiting.pop(path)
+        device, is_asked, earlier = waiting.pop(path)
         config = parse_config(await client.get(path))
         device.comparison, is_final = _read_comparison(config, token if is_asked else "")
+        generation = config.status.observed_generation or 0
+        has_progress |= is_final or generation > earlier
         if not is_final:
-            waiting[path] = device, is_asked
+            waiting[path] = _WaitingDevice(device, is_asked, generation)
             unfinished += 1
         if unfinished == unfinished_limit:
             break
-    return len(waiting) < count_before
+    return has_progress
 
 
 async def wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
@@ -160,7 +172,7 @@ async def _request_comparisons(
             device.comparison = Comparison(problem="the data does not manage this device")
             continue
         path, is_old_report = configs[device.listed.object_name]
-        waiting[path] = device, is_old_report
+        waiting[path] = _WaitingDevice(device, is_old_report)
         if is_old_report:
             await client.patch_merge(path, request, manager=TENANT_MANAGER)
     return waiting

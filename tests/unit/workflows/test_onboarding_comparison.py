@@ -35,9 +35,19 @@ class FleetClient:
         return a_checked_config(name) if self.clock.boot_s() >= self._times_s[name] else a_config(name)
 
 
-async def compare(delays_s):
+class PackingClient(FleetClient):
+    """The spec is packed after each first comparison, and compared again once all have had their first."""
+
+    async def get(self, path):
+        config = await super().get(path)
+        if "metadata" in config and self.clock.boot_s() < max(self._times_s.values()):
+            config["metadata"]["generation"] = 2
+        return config
+
+
+async def compare(delays_s, build_client=FleetClient):
     """Return the client, and the names of the devices that have no result."""
-    client = FleetClient(delays_s)
+    client = build_client(delays_s)
     devices = [SimpleNamespace(listed=SimpleNamespace(object_name=name), facts=None) for name in delays_s]
     progress = SimpleNamespace(update=lambda *_, **__: None)
     await comparison.wait_for_comparisons(client, TENANT, devices, head="abc", limit_s=LIMIT_S, progress=progress)
@@ -49,6 +59,12 @@ async def test_waiting_for_a_fleet_reads_each_configuration_only_a_few_times():
 
     assert lacking == []
     assert client.reads.total() <= 4 * 200
+
+
+async def test_a_comparison_that_is_outdated_at_once_counts_as_progress():
+    _, lacking = await compare({f"sw{number}": number for number in range(4 * LIMIT_S)}, PackingClient)
+
+    assert lacking == []
 
 
 @pytest.mark.parametrize("size", [20, 2000])
