@@ -66,6 +66,7 @@ _Owned = WatchedConfig | WatchedRollout | WatchedDevice
 
 _DEBOUNCE_S: Final = 0.5
 _DEBOUNCE_S_PER_OBJECT: Final = 0.004
+_DEBOUNCE_S_PER_WRITE: Final = 0.02
 _RETRY_S: Final = 2.0
 _COMPARISON_RETRY_S: Final = 60.0
 _WHOLE_SOURCE: Final = ""
@@ -82,6 +83,7 @@ class _RevisionState:
         results: by commit, until the next reconcile.
         offers: by commit, the due annotations and their offer. Its patch takes long to make.
         undelivered: what has changed since the source was last delivered.
+        unfinished: how many devices have no result yet.
     """
 
     inputs: tuple[object, ...]
@@ -93,6 +95,7 @@ class _RevisionState:
     offers: dict[str, tuple[tuple[DueAnnotation, ...], ConsentOffer]] = field(default_factory=dict)
     undelivered: ChangedObjects | None = None
     delivery: SourceDelivery | None = None
+    unfinished: int = 0
 
 
 class DeliveryMonitor(ManagedController):
@@ -293,6 +296,7 @@ class DeliveryMonitor(ManagedController):
         steps = None
         if view.configs or view.devices or view.list_objects():
             steps = await asyncio.to_thread(assess_tip, view, undelivered)
+            state.unfinished = sum(step.is_device and not step.stage.is_final for step in steps)
 
         # Old commits may take long to judge, and a condition that is no longer True must not wait for that.
         if (stored := _get_stored_condition(view.source)) and stored.status == "True":
@@ -502,10 +506,14 @@ class DeliveryMonitor(ManagedController):
                 self._enqueue(NamespacedName(item.owner.namespace, item.owner.source))
 
     def _enqueue(self, key: NamespacedName) -> None:
-        """Queue a source after a delay that grows with its size, because each reconcile looks at all its objects."""
+        """Queue a source after a delay that grows with its size, because each reconcile looks at all its objects.
+
+        It grows further while many devices have yet to be written, since the result is then far off.
+        """
         state = self._states.get(key)
         size = len(state.view.syncs) + len(state.view.configs) if state else 0
-        self.queue.add_after(key, _DEBOUNCE_S + size * _DEBOUNCE_S_PER_OBJECT)
+        unfinished = state.unfinished if state else 0
+        self.queue.add_after(key, _DEBOUNCE_S + size * _DEBOUNCE_S_PER_OBJECT + unfinished * _DEBOUNCE_S_PER_WRITE)
 
 
 def _read_generation(obj: JsonObject) -> tuple[str, int]:
