@@ -246,13 +246,21 @@ class HostNeeds:
         """Follow a route out. What the gateway's own lists take is their purpose, as long as they admit anything."""
         if target != WAY_OUT:
             address = build_packets(destination=((target.address, target.address),))
-            _, answered = self._pass_gateways(select_beyond(self.subnet) & address)
-            return self._send_out(target, (answered & _BEGINNING) or select_web(self.subnet, target))
+            _, answered = (
+                self.passage if self._has_netmasks else self._pass_gateways(select_beyond(self.subnet) & address)
+            )
+            return self._send_out(target, (answered & _BEGINNING & address) or select_web(self.subnet, target))
 
         # If no list on the way stops the web, that stands for all traffic, and costs much less.
         if self._web and (outcome := self._send_out(target, self._web)).is_whole:
             return outcome
         return self._send_out(target, self.passage[1])
+
+    @property
+    def _has_netmasks(self) -> bool:
+        """True if what a list of the gateways does to one address depends on which others it is asked about."""
+        applied = filter(None, (item for gateway in self.gateways for item in (gateway.inbound, gateway.outbound)))
+        return any(entry.netmasks for item in applied for entry in item.access_list.entries)
 
     def _send_out(self, target: Target, requests: PacketSet) -> Outcome:
         return self.send(target, Exchange(requests & _BEGINNING, ANSWERING), skips_gateway_lists=True)
