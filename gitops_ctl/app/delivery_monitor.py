@@ -83,7 +83,7 @@ class _RevisionState:
         results: by commit, until the next reconcile.
         offers: by commit, the due annotations and their offer. Its patch takes long to make.
         undelivered: what has changed since the source was last delivered.
-        unfinished: how many devices have no result yet.
+        unfinished: while devices are being written, how many have no result yet.
     """
 
     inputs: tuple[object, ...]
@@ -296,7 +296,8 @@ class DeliveryMonitor(ManagedController):
         steps = None
         if view.configs or view.devices or view.list_objects():
             steps = await asyncio.to_thread(assess_tip, view, undelivered)
-            state.unfinished = sum(step.is_device and not step.stage.is_final for step in steps)
+            stages = [step.stage for step in steps if step.is_device and not step.stage.is_final]
+            state.unfinished = len(stages) if CommitStage.WRITING in stages else 0
 
         # Old commits may take long to judge, and a condition that is no longer True must not wait for that.
         if (stored := _get_stored_condition(view.source)) and stored.status == "True":
