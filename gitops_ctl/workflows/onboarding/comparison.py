@@ -36,11 +36,11 @@ _NEIGHBORS_S: Final = 10.0
 
 
 class _WaitingDevice(NamedTuple):
-    """`is_asked` for a new comparison. `generation` is the last one that the worker was seen to have observed."""
+    """`is_asked` for a new comparison. `is_observed`: the worker has compared some generation of its spec."""
 
     device: OnboardedDevice
     is_asked: bool
-    generation: int = 0
+    is_observed: bool = False
 
 
 _WaitingDevices: TypeAlias = dict[str, _WaitingDevice]
@@ -121,13 +121,13 @@ async def _poll_comparisons(client: KubeClient, waiting: _WaitingDevices, token:
     has_progress = False
     unfinished = 0
     for path in list(waiting):
-        device, is_asked, earlier = waiting.pop(path)
+        device, is_asked, was_observed = waiting.pop(path)
         config = parse_config(await client.get(path))
         device.comparison, is_final = _read_comparison(config, token if is_asked else "")
-        generation = config.status.observed_generation or 0
-        has_progress |= is_final or generation > earlier
+        is_observed = bool(config.status.observed_generation)
+        has_progress |= is_final or (is_observed and not was_observed)
         if not is_final:
-            waiting[path] = _WaitingDevice(device, is_asked, generation)
+            waiting[path] = _WaitingDevice(device, is_asked, is_observed)
             unfinished += 1
         if unfinished == unfinished_limit:
             break
