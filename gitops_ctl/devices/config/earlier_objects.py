@@ -85,12 +85,14 @@ class EarlierObjects:
                 found = filter(None, (files.find_version(commit, version, tree=revision.tree) for commit in commits))
                 since = [item for item in (had, *found) if files.compare(ConfigWrite(item, version)).changes_spec]
             is_base_unknown = had is None or any(files.compare(ConfigWrite(had, item)).changes_spec for item in since)
+            return ChangesSinceRecord(is_base_unknown, _list_removed(files, iter(since), version, sibling_keys))
 
-            enforced = _list_enforced_versions(files, version, revision.commit)
-            removed = _list_removed(files, chain(since, enforced), version, sibling_keys)
-            return ChangesSinceRecord(is_base_unknown, removed)
+        def search(files: NetworkFiles) -> tuple[RemovedValue, ...]:
+            return _list_removed(files, _list_enforced_versions(files, version, revision.commit), version, sibling_keys)
 
-        return self._search(revision, declared, ("changes", version, base, sibling_keys), compare)
+        changes = self._ask(revision, ("changes", version, base, sibling_keys), compare)
+        older = self._search(revision, declared, ("removed", version, sibling_keys), search)
+        return changes._replace(removed=tuple(dict.fromkeys((*changes.removed, *older))))
 
     def _search[T](
         self,

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple, Self
 
 from lxml import etree
 
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.extra_nodes import list_extra_nodes
 from gitops_ctl.devices.yang.facts import YangFacts
@@ -157,6 +157,10 @@ class Dialect:
 
         It adds no child to the root, and no child may depend on another, because only those that can differ are rendered.
         """
+
+    def is_linked_entry(self, name: str, entry: JsonValue) -> bool:
+        """Return True if `finish_rendering` copies between this entry of the data's list `name` and another one."""
+        return False
 
     def read_ownership(self, text: str) -> Ownership:
         """Decode the stored record of which configuration nodes the controller manages; raises Refused.

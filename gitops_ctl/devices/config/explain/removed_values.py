@@ -4,11 +4,10 @@ A switch has hundreds of earlier specs, and each differs little from the next. S
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
-from itertools import product
-from typing import TypeGuard
+from itertools import product, zip_longest
+from typing import Final, TypeGuard
 
 from gitops_ctl.core.canonical import is_same_json
 from gitops_ctl.core.json_value import JsonValue
@@ -23,9 +22,11 @@ from gitops_ctl.devices.yang.data.tree import format_key
 from gitops_ctl.devices.yang.plan.changes import diff_trees
 from gitops_ctl.devices.yang.plan.former_nodes import hash_node_path
 from gitops_ctl.devices.yang.plan.model import Change
-from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+
+_SECRET_KEY: Final = "<secret>"  # noqa: S105 - it stands for one
 
 
 def list_removed_values(
@@ -43,10 +44,19 @@ def list_removed_values(
     values = {}
     for path, observed in removals:
         key = reader.name_place(path, value=observed)
-        trail = () if REDACTED in path else parse_trail(path, current.profile)
-        node = hash_node_path(tuple(step.node_id for step in trail)) if trail else ""
-        values[RemovedValue(format_key(key), node)] = None
+        values[RemovedValue(format_key(key), _hash_path(path, current.profile))] = None
     return list(values)
+
+
+def _hash_path(path: str, profile: DeviceProfile) -> str:
+    """Return the hash that a worker looks for. An entry whose name is a secret gets that of its whole list."""
+    ids = []
+    for step in parse_trail(path.replace(REDACTED, _SECRET_KEY), profile):
+        if _SECRET_KEY in step.keys:
+            ids.append(step.node_id[:1])
+            break
+        ids.append(step.node_id)
+    return hash_node_path(tuple(ids)) if ids else ""
 
 
 def _list_changes(earlier: Iterable[DeclaredSpec], current: DeclaredSpec) -> Iterator[Change]:
@@ -64,7 +74,7 @@ def _list_changes(earlier: Iterable[DeclaredSpec], current: DeclaredSpec) -> Ite
 
 
 def _compare(
-    old: DeclaredSpec, current: DeclaredSpec, render_current: Callable[..., DesiredConfig]
+    old: DeclaredSpec, current: DeclaredSpec, render_current: Callable[..., DesiredConfig | None]
 ) -> tuple[Change, ...] | None:
     """Return the changes to the nodes of `old`, or None if it is invalid. Both sides must be rendered alike."""
     if not old.configuration:
@@ -72,15 +82,18 @@ def _compare(
 
     # The release may not take an old value, and the name of a Secret is no placeholder for every leaf.
     for profile, has_names in product((current.profile, build_profile(current.driver)), (True, False)):
-        with suppress(InvalidConfiguration):
-            tree = _render(old, profile, has_names=has_names)
-            return diff_trees(tree, _select_nodes(render_current(profile, has_names=has_names), like=tree))
+        new_tree = render_current(profile, has_names=has_names)
+        if new_tree is not None and (tree := _render(old, profile, has_names=has_names)) is not None:
+            return diff_trees(tree, _select_nodes(new_tree, like=tree))
     return None
 
 
-def _render(spec: DeclaredSpec, profile: DeviceProfile, *, has_names: bool) -> DesiredConfig:
+def _render(spec: DeclaredSpec, profile: DeviceProfile, *, has_names: bool) -> DesiredConfig | None:
     secrets = spec.secrets if has_names else None
-    return render_configuration(spec.configuration, profile, secrets=secrets, secret_pointers=spec.secrets)
+    try:
+        return render_configuration(spec.configuration, profile, secrets=secrets, secret_pointers=spec.secrets)
+    except InvalidConfiguration:
+        return None
 
 
 def _select_nodes[Node: ConfigNode](node: Node, *, like: ConfigNode) -> Node:
@@ -101,23 +114,31 @@ def _select_different(spec: DeclaredSpec, other: DeclaredSpec) -> DeclaredSpec:
     own, others = select_changed(spec.configuration, other.configuration)
     secrets = {pointer: name for pointer, name in spec.secrets.items() if pointer.split("/")[1] in own}
     with_secrets = {pointer.split("/")[1] for pointer in secrets}
-    parts = {key: value if key in with_secrets else _blank_same(value, others.get(key)) for key, value in own.items()}
+    blank = partial(_blank_same, dialect=spec.profile.dialect)
+    parts = {key: value if key in with_secrets else blank(key, value, others.get(key)) for key, value in own.items()}
     return replace(spec, configuration={key: part for key, part in parts.items() if part is not None}, secrets=secrets)
 
 
-def _blank_same(value: JsonValue, other: JsonValue) -> JsonValue:
-    """Return data with None for all that `other` has in the same place. Entries stay there, since that can be a key."""
-    if is_same_json(value, other):
-        return None
+def _blank_same(name: str, value: JsonValue, other: JsonValue, *, dialect: Dialect) -> JsonValue:
+    """Return the data of the key `name` with None for all that `other` has too. A position can be a YANG key."""
     if _has_entries(value) and _has_entries(other):
-        entries = [*map(_blank_same, value, other, strict=False), *value[len(other) :]]
-        return entries if any(entries) else None
+        entries = [
+            entry if dialect.is_linked_entry(name, entry) else _blank_entry(entry, like, dialect)
+            for entry, like in zip_longest(value, other[: len(value)])
+        ]
+        return entries if any(entry is not None for entry in entries) else None
 
     # A value beside a list, such as the name of an ACL, can be a key of its entries.
     if isinstance(value, Mapping) and isinstance(other, Mapping) and _drop_entries(value) == _drop_entries(other):
-        parts = {key: _blank_same(item, other[key]) for key, item in value.items()}
-        return {key: parts[key] or _drop_entries(value[key]) for key in value} if any(parts.values()) else None
-    return value
+        parts = {key: _blank_same(key, item, other[key], dialect=dialect) for key, item in value.items()}
+        if all(part is None for part in parts.values()):
+            return None
+        return {key: _drop_entries(value[key]) if part is None else part for key, part in parts.items()}
+    return None if is_same_json(value, other) else value
+
+
+def _blank_entry(entry: JsonValue, other: JsonValue, dialect: Dialect) -> JsonValue:
+    return None if is_same_json(entry, other) else _blank_same("", entry, other, dialect=dialect)
 
 
 def _drop_entries(value: JsonValue) -> JsonValue:

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final
 
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects
 from gitops_ctl.devices.consequences.switch import Switch
 from gitops_ctl.devices.drivers.iosxe.config.commands import render_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import VOCABULARY
@@ -86,6 +86,9 @@ class _IosXeDialect(Dialect):
         copy_to_members(desired)
         if profile.is_older:
             require_flags(desired)
+
+    def is_linked_entry(self, name: str, entry: JsonValue) -> bool:
+        return name == "port_channels" or (isinstance(entry, Mapping) and "port_channel_id" in entry)
 
     def read_ownership(self, text: str) -> Ownership:
         ownership = super().read_ownership(text)

@@ -4,11 +4,11 @@ import random
 
 import pytest
 
-from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.explain.device_data import parse_trail
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
-from gitops_ctl.devices.config.explain.removed_values import list_removed_values
-from gitops_ctl.devices.yang.plan.former_nodes import hash_node_path
+from gitops_ctl.devices.config.explain.removed_values import _hash_path, list_removed_values
+from gitops_ctl.devices.yang.plan.former_nodes import list_absent_nodes
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from tests.support.devices.config.random_specs import KEYS, add_rows, build_spec, edit, is_valid, move_to_secret
 
 
@@ -45,11 +45,38 @@ def test_an_invalid_spec_does_not_hide_what_it_shares_with_an_older_one():
     assert "192.0.2.1" in key
 
 
+def test_a_value_that_a_member_got_from_its_port_channel_is_found():
+    levels = {"broadcast_level_threshold": 1}
+    channel = {"id": 1, "storm_control": levels | {"multicast_level_threshold": 2}}
+    member = {"type": "GigabitEthernet", "id": "1/0/1", "port_channel_id": 1, "port_channel_mode": "active"}
+    new, old = ({"port_channels": [channel], "ethernets": [member | own]} for own in ({"storm_control": levels}, {}))
+    keys = list_keys({"interfaces": new}, {"interfaces": old})
+    assert {("1/0/1" in key, "multicast" in key) for key in keys} == {(True, True)}
+
+
+def test_a_list_that_was_empty_at_first_is_found():
+    keys = list_keys({}, with_list("old", 10), with_list("old"))
+    assert [("old" in key, "10" in key) for key in keys] == [(True, True), (True, False)]
+
+
+@pytest.mark.parametrize(("on_switch", "is_absent"), [([], True), (["Other-Example"], False)])
+def test_a_removed_community_is_ruled_out_by_a_switch_without_any(on_switch, is_absent):
+    def with_communities(names):
+        return {
+            "snmp_server": {"location": "a", "snmp_communities": [{"name": name, "permission": "ro"} for name in names]}
+        }
+
+    secrets = {"/snmp_server/snmp_communities/0/name": "secrets/old"}
+    old = build_spec("a", with_communities([SECRET_PLACEHOLDER]), secrets=secrets)
+    (node,) = {value.node for value in list_removed_values([old], build_spec("a", with_communities([])), ())}
+    running = render_configuration(with_communities(on_switch), old.profile)
+    assert list_absent_nodes([node], running) == (node,) * is_absent
+
+
 def compare_whole(earlier, current):
     changes = [change for spec in earlier for change in compare_specs(spec, current).changes]
     paths = {change.path for change in changes if change.operation == "remove" and not change.pointer}
-    trails = (parse_trail(path, current.profile) for path in paths if REDACTED not in path)
-    return {hash_node_path(tuple(step.node_id for step in trail)) for trail in trails if trail}
+    return {_hash_path(path, current.profile) for path in paths}
 
 
 @pytest.mark.ci
@@ -58,7 +85,7 @@ def compare_whole(earlier, current):
 def test_the_search_agrees_with_comparing_each_whole_spec(driver, seed):
     rng = random.Random(seed)
     spec = build_spec("a", {}, driver=driver)
-    keys = KEYS[driver] if seed % 2 else rng.sample(sorted(spec.profile.dialect.tables.keys), 3)
+    keys = (*KEYS[driver], "interfaces") if seed % 2 else rng.sample(sorted(spec.profile.dialect.tables.keys), 3)
     specs = [add_rows(spec, keys, 12, rng)]
     for _ in range(12):
         specs.append(edit(specs[-1], keys, rng))
@@ -66,4 +93,4 @@ def test_the_search_agrees_with_comparing_each_whole_spec(driver, seed):
     valid = list(filter(is_valid, (move_to_secret(item, rng) for item in reversed(specs))))
     current, *earlier = valid or [spec]
     found = {value.node for value in list_removed_values(earlier, current, ())}
-    assert found - {""} == compare_whole(earlier, current)
+    assert found == compare_whole(earlier, current)
