@@ -367,7 +367,9 @@ class ConfigPlanner:
 
         def settle() -> str:
             settled = self._mark_removals_done(steps.settle(payload), earlier=steps.previous_ownership)
-            return self._encode_within_limit(settled)
+            text = self._encode_within_limit(settled)
+            self._last_ownership.keep(text, settled)  # the comparison after the write starts from it
+            return text
 
         self._digest_payload(payload)  # notes the size of the read
         return await self._run(settle)

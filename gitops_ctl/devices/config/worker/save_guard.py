@@ -33,6 +33,7 @@ from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
 from gitops_ctl.devices.config.worker.own_changes import describe_write, list_changed, select_own, select_second_nodes
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.read_nodes import DigestedRead, digest_read
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.status import names_secret
 from gitops_ctl.devices.config.worker.store import ConfigStore
@@ -45,7 +46,6 @@ from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.startup import DeviceSyncing, read_flag, read_synced, save_if_ours
 from gitops_ctl.devices.yang.plan.overlay import is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
-from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -91,6 +91,7 @@ class SaveGuard:
         self._next_write: OwnWrite | None = None
         self._blocks: dict[str, str] = {}
         self._locked_read: Payload | None = None
+        self._digested: DigestedRead = (None, {})
         self._synced_read: tuple[Payload | None, float] | None = None
 
     # Before a write
@@ -340,12 +341,13 @@ class SaveGuard:
     async def _digest_nodes(self, whole: Payload | None, digest: str, baseline: Baseline) -> dict[NodePath, bytes]:
         """Return the nodes of a read with this digest, from the baseline if it has them."""
         if baseline.nodes is not None and (digest, self._parser) == (baseline.digest, baseline.parser):
+            self._digested = whole, baseline.nodes
             return baseline.nodes
         return (await self._parse(whole))[1]
 
     async def _parse(self, whole: Payload | None) -> tuple[ConfigNode, dict[NodePath, bytes]]:
-        running = await asyncio.to_thread(self.device.driver.parse, whole, SecretMask(b""), self._profile)
-        return running, await asyncio.to_thread(digest_nodes, running, key=self._digest_key)
+        driver = self.device.driver
+        return await asyncio.to_thread(digest_read, driver, self._profile, whole, self._digested, key=self._digest_key)
 
     def _digest(self, whole: Payload | None) -> str:
         """Unlike the nodes, this covers what the device has learned, which sets its flag."""

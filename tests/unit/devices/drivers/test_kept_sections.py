@@ -9,6 +9,7 @@ from lxml import etree
 
 from gitops_ctl.devices.config.driver import build_profile, load_driver
 from gitops_ctl.devices.config.history.revealed import has_unmasked_difference
+from gitops_ctl.devices.config.worker.read_nodes import digest_read
 from gitops_ctl.devices.drivers.section_parser import SectionParser, parse_sections
 from gitops_ctl.devices.yang.encoding import sections
 from gitops_ctl.devices.yang.encoding.tree import build_xml
@@ -16,6 +17,7 @@ from gitops_ctl.devices.yang.partial.losses import guard_plan
 from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, settle_ownership
 from gitops_ctl.devices.yang.plan.ownership import DeviceForm, Original, Ownership, encode_ownership
 from gitops_ctl.devices.yang.plan.settled import build_section_keys
+from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
 from gitops_ctl.devices.yang.plan.tree_planner import TreePlanner
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.sections import SectionCache, SectionDigests
@@ -63,6 +65,9 @@ def write_both_ways(driver, profile, configuration, secrets, reads, owned):
         expected = describe_write(
             driver, profile, plain, lambda read: driver.parse(read, plain.mask, profile), reads, owned
         )
+        nodes = [digest_nodes(driver.parse(read, SecretMask(b""), profile), key=b"key") for read in reads]
+
+    assert digest_read(driver, profile, reads[1], (reads[0], nodes[0]), key=b"key")[1] == nodes[1]
 
     digests = SectionDigests()
     desired = render_configuration(configuration, profile, secrets=secrets, mask=SecretMask(b"key"), digests=digests)
