@@ -283,7 +283,7 @@ class AbsentConfig(NamedTuple):
 
 
 class RemovedValue(NamedTuple):
-    """A value that Git has removed: its key in the data, and the hash of its YANG path, or "" if that is unknown."""
+    """A value that Git has removed: its key in the data, and the hash of its YANG path, or "" if no read can tell."""
 
     key: str
     node: str

@@ -162,6 +162,10 @@ class Dialect:
         """Return True if `finish_rendering` copies between this entry of the data's list `name` and another one."""
         return False
 
+    def is_hidden(self, path: str) -> bool:
+        """Return True for a YANG path that a device may have, although no read of its configuration shows it."""
+        return False
+
     def read_ownership(self, text: str) -> Ownership:
         """Decode the stored record of which configuration nodes the controller manages; raises Refused.
 

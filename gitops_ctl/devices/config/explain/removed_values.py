@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache, partial
 from itertools import product, zip_longest
-from typing import Final, TypeGuard
+from typing import TypeGuard
 
 from gitops_ctl.core.canonical import is_same_json
 from gitops_ctl.core.json_value import JsonValue
@@ -26,8 +26,6 @@ from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
-_SECRET_KEY: Final = "<secret>"  # noqa: S105 - it stands for one
-
 
 def list_removed_values(
     earlier: Iterable[DeclaredSpec], current: DeclaredSpec, sibling_keys: Collection[str]
@@ -41,7 +39,7 @@ def list_removed_values(
     }
 
     reader = DriftReader(current.configuration, current.secrets, current.profile)
-    values = {}
+    values: dict[RemovedValue, None] = {}
     for path, observed in removals:
         key = reader.name_place(path, value=observed)
         values[RemovedValue(format_key(key), _hash_path(path, current.profile))] = None
@@ -49,14 +47,11 @@ def list_removed_values(
 
 
 def _hash_path(path: str, profile: DeviceProfile) -> str:
-    """Return the hash that a worker looks for. An entry whose name is a secret gets that of its whole list."""
-    ids = []
-    for step in parse_trail(path.replace(REDACTED, _SECRET_KEY), profile):
-        if _SECRET_KEY in step.keys:
-            ids.append(step.node_id[:1])
-            break
-        ids.append(step.node_id)
-    return hash_node_path(tuple(ids)) if ids else ""
+    """Return the hash that a worker looks for, or "" if no read can rule the node out."""
+    if REDACTED in path or profile.dialect.is_hidden(path):
+        return ""
+    trail = parse_trail(path, profile)
+    return hash_node_path(tuple(step.node_id for step in trail)) if trail else ""
 
 
 def _list_changes(earlier: Iterable[DeclaredSpec], current: DeclaredSpec) -> Iterator[Change]:

@@ -334,7 +334,8 @@ class SaveGuard:
         removed = frozenset(
             path for path in foreign - nodes.keys() if path in declared.planned or path in baseline.removed
         )
-        baseline = replace(baseline, nodes=moved, digest="" if foreign else digest, foreign=foreign, removed=removed)
+        baseline = replace(baseline, nodes=moved, parser=self._parser, foreign=foreign, removed=removed)
+        baseline = replace(baseline, digest="" if foreign else digest)
         await self._keep(replace(baseline, explains_flag=True), is_stored=baseline.write != write)
         return await self._name_changes(foreign.difference(declared.planned if is_written else ()), nodes)
 

@@ -26,6 +26,4 @@ def _list_paths(parent: ConfigNode, above: NodePath) -> Iterator[NodePath]:
     for node_id, node in parent.children.items():
         path = (*above, node_id)
         yield path
-        if node.keys:  # the list itself stands for an entry whose name is a secret
-            yield (*above, node_id[:1])
         yield from _list_paths(node, path)

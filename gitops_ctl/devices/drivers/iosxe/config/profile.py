@@ -90,6 +90,9 @@ class _IosXeDialect(Dialect):
     def is_linked_entry(self, name: str, entry: JsonValue) -> bool:
         return name == "port_channels" or (isinstance(entry, Mapping) and "port_channel_id" in entry)
 
+    def is_hidden(self, path: str) -> bool:
+        return path.startswith(("/snmp-server/user/", "/vtp/password/"))
+
     def read_ownership(self, text: str) -> Ownership:
         ownership = super().read_ownership(text)
         upgrade_record(ownership)

@@ -6,9 +6,6 @@ import pytest
 
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.removed_values import _hash_path, list_removed_values
-from gitops_ctl.devices.yang.plan.former_nodes import list_absent_nodes
-from gitops_ctl.devices.yang.tables.engine import render_configuration
-from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from tests.support.devices.config.random_specs import KEYS, add_rows, build_spec, edit, is_valid, move_to_secret
 
 
@@ -59,18 +56,17 @@ def test_a_list_that_was_empty_at_first_is_found():
     assert [("old" in key, "10" in key) for key in keys] == [(True, True), (True, False)]
 
 
-@pytest.mark.parametrize(("on_switch", "is_absent"), [([], True), (["Other-Example"], False)])
-def test_a_removed_community_is_ruled_out_by_a_switch_without_any(on_switch, is_absent):
-    def with_communities(names):
-        return {
-            "snmp_server": {"location": "a", "snmp_communities": [{"name": name, "permission": "ro"} for name in names]}
-        }
-
-    secrets = {"/snmp_server/snmp_communities/0/name": "secrets/old"}
-    old = build_spec("a", with_communities([SECRET_PLACEHOLDER]), secrets=secrets)
-    (node,) = {value.node for value in list_removed_values([old], build_spec("a", with_communities([])), ())}
-    running = render_configuration(with_communities(on_switch), old.profile)
-    assert list_absent_nodes([node], running) == (node,) * is_absent
+@pytest.mark.parametrize(
+    "configuration",
+    [
+        {"snmp_server": {"snmp_communities": [{"name": "Old-Example", "permission": "ro"}]}},
+        {"snmp_server": {"users": [{"name": "monitor", "group": "readers"}]}},
+        {"vtp": {"password": "Old-Example"}},
+    ],
+)
+def test_no_read_rules_out_what_a_switch_does_not_show(configuration):
+    removed = list_removed_values([build_spec("a", configuration)], build_spec("a", {}), ())
+    assert {value.node for value in removed} == {""}
 
 
 def compare_whole(earlier, current):
