@@ -118,6 +118,17 @@ def test_a_secret_in_free_text_is_refused_unless_git_has_it_already(repo):
     assert "tulip" not in refused.out + refused.err + shown.out + shown.err
 
 
+@pytest.mark.quick
+def test_a_secret_in_free_text_is_refused_in_a_configuration_without_data(repo):
+    inline = {"system": {"exec_aliases": [{"name": "rescue", "command": "username rescue secret tulip"}]}}
+    config = build_config(inline, name="sw9", device="sw9")
+    repo.checkout.write({"apps/sw9.yaml": json.dumps(config)})
+    repo.git("add", "apps/sw9.yaml")
+    refused = repo.refuse("--yes")
+    assert ErrorCode.PLAIN_SECRET.label in refused.err
+    assert "tulip" not in refused.out + refused.err
+
+
 def test_each_changed_resolved_file_is_parsed_once(repo, monkeypatch):
     parsed = []
     parse = loader.parse_in_blocks
