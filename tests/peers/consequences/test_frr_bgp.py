@@ -148,16 +148,32 @@ def is_held(ticket):
     return any(item.needs_consent for item in campus.judge(ticket))
 
 
-def configure(node, text):
-    """Give FRR some IOS lines, and nftables their list."""
+def drop_input(node, *matches):
+    chain = "add chain ip lists input { type filter hook input priority 0; }"
+    rules = (f"add rule ip lists input {match} drop" for match in matches)
+    node.feed(("nft", "-f", "-"), ["add table ip lists", chain, *rules])
+
+
+def find_address(name, interface):
+    return re.search(rf"interface {interface}; ip address (\S+)", SITE[name])[1]
+
+
+def configure(name, node, text):
+    """Give FRR some IOS lines. nftables gets their list, and drops what only Linux and FRR 8.4 would take."""
     lines = []
     interface = ""
     for line in text.replace(f"{NO_BGP}; ", "").split("; "):
         interface = line.split()[1] if line.startswith("interface ") else interface
         if line.startswith("ip access-group "):
-            rules = (f"add rule ip lists input iifname {interface} tcp {port} 179 drop" for port in ("sport", "dport"))
-            chain = "add chain ip lists input { type filter hook input priority 0; }"
-            node.feed(("nft", "-f", "-"), ["add table ip lists", chain, *rules])
+            drop_input(node, *(f"iifname {interface} tcp {port} 179" for port in ("sport", "dport")))
+        elif line == "shutdown" and interface == "lo0":
+            # Linux still answers at the address of an interface that is down.
+            drop_input(node, f"ip daddr {find_address(name, interface)}")
+            lines.append(line)
+        elif found := re.fullmatch(r"neighbor (\S+) update-source (gi\d)", line):
+            # FRR takes a session to any of its addresses, and IOS only one to that of the update source.
+            drop_input(node, f"ip saddr {found[1]} ip daddr != {find_address(name, found[2])} tcp dport 179")
+            lines.append(line)
         elif found := re.fullmatch(r"ip address (\S+) (\S+)", line):
             lines.append(f"ip address {IPv4Interface(f'{found[1]}/{found[2]}')}")
         elif line.startswith("router bgp "):
@@ -188,7 +204,7 @@ def count_lost_needs(ticket):
 
         edits = [part.split(": ") for part in ticket.split(" + ") if part]
         for name, text in (*SITE.items(), *PROVIDERS.items(), *edits):
-            configure(nodes[name], text)
+            configure(name, nodes[name], text)
         for node in nodes.values():
             node.run("nft", "delete", "table", "ip", "start")
             node.ask("bgpd", "clear bgp *")
