@@ -1,5 +1,5 @@
 # The one image of manager and workers, with the packages of uv.lock:
-#   docker build --file Containerfile --tag registry.example.net/gitops-ctl:0.7.0 .
+#   docker build --file Containerfile --tag registry.example.net/gitops-ctl:0.8.0 .
 ARG PYTHON_IMAGE=python:3.14-slim
 
 FROM ${PYTHON_IMAGE} AS build

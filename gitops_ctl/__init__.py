@@ -5,4 +5,4 @@ A change passes through the packages in this order: `git` fetches a commit, `tru
 docs/explanation/architecture.md is the map.
 """
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"

@@ -4702,7 +4702,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -4715,7 +4715,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 automountServiceAccountToken: false
 ---
@@ -4726,7 +4726,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4813,7 +4813,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -4951,7 +4951,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -5039,7 +5039,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5057,7 +5057,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5075,7 +5075,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5094,7 +5094,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -5121,7 +5121,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -5142,7 +5142,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 rules:
 - apiGroups:
@@ -5180,7 +5180,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5199,7 +5199,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5218,7 +5218,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -5237,7 +5237,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -5254,7 +5254,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 ---
 apiVersion: v1
@@ -5265,7 +5265,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 data:
   workerNamespace: gpustack-system
@@ -5689,7 +5689,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -6572,7 +6572,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-authorising-annotations
@@ -6590,7 +6590,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-config-status
@@ -6608,7 +6608,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-lock
@@ -6622,7 +6622,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-operations
@@ -6640,7 +6640,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-topology
@@ -6654,7 +6654,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-installation
@@ -6680,7 +6680,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
   annotations:
     helm.sh/resource-policy: keep
@@ -6700,7 +6700,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-kube-proxy-consent
@@ -6714,7 +6714,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-owner-marks
@@ -6732,7 +6732,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-blocks
@@ -6750,7 +6750,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-deletion
@@ -6764,7 +6764,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-finalizers
@@ -6782,7 +6782,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-deletion
@@ -6796,7 +6796,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-fleet-policy
@@ -6814,7 +6814,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-leaves
@@ -6832,7 +6832,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-rollout-status
@@ -6850,7 +6850,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-status-writers
@@ -6868,7 +6868,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-records
@@ -6886,7 +6886,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-switch-steering
@@ -6904,7 +6904,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-consents
@@ -6922,7 +6922,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-endpoints
@@ -6936,7 +6936,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-topology-references
@@ -6955,7 +6955,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   replicas: 1
@@ -6989,7 +6989,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: manager
-        image: gitops-ctl:0.7.0
+        image: gitops-ctl:0.8.0
         imagePullPolicy: IfNotPresent
         args:
         - manager

@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -65,7 +65,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -136,7 +136,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -208,7 +208,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -234,7 +234,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -309,7 +309,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -329,7 +329,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -378,7 +378,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -556,7 +556,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -571,7 +571,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -593,7 +593,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -612,7 +612,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:

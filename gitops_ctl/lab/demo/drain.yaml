@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 rules:
@@ -46,7 +46,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 roleRef:
@@ -65,7 +65,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -119,7 +119,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
 spec:
