@@ -192,7 +192,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
             on_pulls=proposals.enqueue_pulls,
         ),
     )
-    deliveries.on_condition = sources.request_poll
+    deliveries.on_condition = sources.request_status
     deliveries.on_progress = checks.queue.add
     deliveries.get_stale_commits = checks.reconciler.get_stale_commits
     domains = prepare_domains(shared, scheduling, devices, rollouts or RolloutIntervals(), network)

@@ -128,6 +128,11 @@ class GitSourceController(ManagedController):
         self.reconciler.request_poll(source)
         self.queue.add(source, urgent=True)
 
+    def request_status(self, source: NamespacedName) -> None:
+        """Queue an urgent update of a GitSource's status, for a result that does not come from its server."""
+        self.reconciler.request_status(source)
+        self.queue.add(source, urgent=True)
+
     def build_follower(self, hooks: FollowerHooks) -> SourceFollower:
         """Return a controller that publishes the revisions of other replicas' sources, using the same caches."""
         return SourceFollower(
@@ -140,7 +145,7 @@ class GitSourceController(ManagedController):
         checker = ResolvedFilesChecker(
             self._options.find_stale_files,
             self._clones,
-            notify=self.request_poll,
+            notify=self.request_status,
             wait_for_turn=self._options.wait_for_quiet,
         )
         builder.runs(checker.run)

@@ -161,6 +161,11 @@ class GitSourceReconciler:
         if (state := self._states.get(key)) is not None:
             state.poll_requested = True
 
+    def request_status(self, key: NamespacedName) -> None:
+        """Make the next reconcile of this source write its status, also if no poll is due."""
+        if (state := self._states.get(key)) is not None:
+            state.is_status_due = True
+
     def get_resolve_cache(self, key: NamespacedName) -> str:
         """Return the resolver's cache from the source's last check for stale files; empty if there is none."""
         state = self._states.get(key)
@@ -194,8 +199,9 @@ class GitSourceReconciler:
         source = parse_git_source(obj)
         generation = source.metadata.generation
         state = self._get_state(key, obj, source=source)
-        if not self._is_due(state, generation=generation, requested=get_reconcile_request(obj)):
-            return max(0.0, state.poll_due_s - self._deps.clock.boot_s())
+        is_poll_due = self._is_due(state, generation=generation, requested=get_reconcile_request(obj))
+        if not is_poll_due and not state.is_status_due:
+            return self._get_time_to_poll_s(state)
 
         # A spec change may be the fix, so it never waits for a slot.
         is_slow = state.is_slow and state.generation == generation
@@ -204,6 +210,7 @@ class GitSourceReconciler:
 
         state.push_announced = state.poll_requested
         state.poll_requested = False
+        state.is_status_due = False
         state.generation = generation
         state.is_outdated = False
 
@@ -213,14 +220,14 @@ class GitSourceReconciler:
                 self._slow_namespaces.append(key.namespace)
                 context.leases.callback(self._slow_namespaces.remove, key.namespace)
             try:
-                return await self._accept_commits(context)
+                return await self._accept_commits(context, is_poll_due=is_poll_due)
             except SourceOutdated:
                 return 0.0
             except GitopsError:
                 state.poll_requested = True
                 raise
 
-    async def _accept_commits(self, context: GitSourceContext) -> float:
+    async def _accept_commits(self, context: GitSourceContext, *, is_poll_due: bool) -> float:
         """Accept the new commits that the trust policy allows, and pass them to the Syncs. Return the requeue delay."""
         source = context.source
         state = context.state
@@ -235,12 +242,8 @@ class GitSourceReconciler:
         # commit is part of the result. Without the server, only the accepted revision is verified, in the local clone.
         began_s = self._deps.clock.boot_s()
         try:
-            if source.spec.suspend:
-                result = await self._verify_offline(context, snapshot)
-            else:
-                result = await self._fetch_and_verify(context, snapshot)
+            result, delay_s = await self._poll(context, snapshot, is_due=is_poll_due)
             state.failures = 0
-            delay_s = self._compute_delay_s(context, result.snapshot)
         except InternalError:
             raise
         except GitopsError as error:
@@ -280,6 +283,19 @@ class GitSourceReconciler:
 
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s
+
+    async def _poll(
+        self, context: GitSourceContext, snapshot: GitSourceSnapshot, *, is_due: bool
+    ) -> tuple[PollResult, float]:
+        """Return the verdict on the tip, and the seconds until the next poll. A final verdict holds until one is due."""
+        state = context.state
+        if context.source.spec.suspend:
+            result = await self._verify_offline(context, snapshot)
+        elif is_due or state.failures or not state.verdict_key:
+            result = await self._fetch_and_verify(context, snapshot)
+        else:
+            return PollResult(snapshot), self._get_time_to_poll_s(state)
+        return result, self._compute_delay_s(context, result.snapshot)
 
     def _add_staleness(self, context: GitSourceContext, result: PollResult) -> PollResult:
         """Add to the result whether the server has been silent, or the tip unchanged, for too long."""
@@ -404,6 +420,9 @@ class GitSourceReconciler:
             or requested not in ("", state.snapshot.requested_at)
             or self._deps.clock.boot_s() >= state.poll_due_s
         )
+
+    def _get_time_to_poll_s(self, state: GitSourceState) -> float:
+        return max(0.0, state.poll_due_s - self._deps.clock.boot_s())
 
     def _compute_delay_s(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> float:
         """Return the seconds from a successful poll to the next one."""

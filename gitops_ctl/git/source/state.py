@@ -43,6 +43,7 @@ class GitSourceState:
     Attributes:
         inputs: the other spec fields that verdicts depend on, as of the last reconcile.
         poll_requested, push_announced: a poll was requested; the running reconcile serves it.
+        is_status_due: a condition that needs no poll has changed.
         verdict_key: the inputs of the last final verdict, which are not verified again.
         verdict_commits: the commits that the clone had for that verdict.
         is_slow: the last reconcile failed slowly.
@@ -73,6 +74,7 @@ class GitSourceState:
     poll_due_s: float = 0.0
     poll_requested: bool = False
     push_announced: bool = False
+    is_status_due: bool = False
     last_success_s: float = 0.0
     verdict_key: tuple[object, ...] = ()
     verdict_commits: tuple[str, ...] = ()

@@ -387,6 +387,36 @@ async def test_stale_resolved_files_are_reported_and_hold_up_nothing(lab: Lab):
     assert [(request.commit, request.cache) for request in requests] == [(first, ""), (first, ""), (second, "kept")]
 
 
+@pytest.mark.parametrize("has_failed", [False, True], ids=["after a poll", "after a failed poll"])
+async def test_a_new_condition_is_stored_without_a_fetch_and_hides_no_failed_poll(lab: Lab, has_failed: bool) -> None:
+    is_checked = asyncio.Event()
+    steps: list[str] = []
+
+    async def find(_request: StaleRequest) -> StaleReport:
+        await is_checked.wait()
+        return StaleReport(())
+
+    async def read_reasons() -> dict[str, str]:
+        obj: Any = await lab.client.get(f"{SOURCES}/network")
+        return {condition["type"]: condition["reason"] for condition in obj["status"]["conditions"]}
+
+    lab.find_stale_files = find
+    await lab.restart()
+    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
+    first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    await lab.look()
+    lab.git.is_away = has_failed
+    before = await lab.look()
+
+    lab.git.is_away = True
+    lab.git.point = lambda step, _when: steps.append(step)
+    is_checked.set()
+    after = await until(read_reasons, holds=lambda reasons: reasons["ResolvedFilesStale"] == "UpToDate")
+    assert (steps, lab.in_force) == ([], first)
+    assert after["Ready"] == (before["Ready"]["reason"] if has_failed else "Succeeded")
+    assert (before["Ready"]["status"] == "False") is has_failed
+
+
 async def test_the_check_of_resolved_files_waits_for_its_turn_and_then_takes_the_newest_commit(lab: Lab):
     checked: asyncio.Queue[str] = asyncio.Queue()
     is_quiet = asyncio.Event()
