@@ -183,7 +183,9 @@ class GitSourceReconciler:
             return None
 
     async def reconcile(self, key: NamespacedName) -> float | None:
-        """Poll a GitSource if that is due. Return the seconds until the next reconcile, or None if it is gone.
+        """Poll a GitSource, or only write its status, if that is due.
+
+        Return the seconds until the next reconcile, or None if it is gone.
 
         Raises:
             Refused: the object is invalid, so no status can be written.
@@ -240,10 +242,13 @@ class GitSourceReconciler:
 
         # Fetch the ref, and verify each commit above the accepted revision (`trust.chain.judge_range`). A rejected
         # commit is part of the result. Without the server, only the accepted revision is verified, in the local clone.
+        # A final verdict holds until the next poll is due.
+        needs_poll = is_poll_due or state.failures > 0 or not state.verdict_key
         began_s = self._deps.clock.boot_s()
         try:
-            result, delay_s = await self._poll(context, snapshot, is_due=is_poll_due)
+            result = await self._poll(context, snapshot) if needs_poll else PollResult(snapshot)
             state.failures = 0
+            delay_s = self._compute_delay_s(context, result.snapshot)
         except InternalError:
             raise
         except GitopsError as error:
@@ -281,21 +286,15 @@ class GitSourceReconciler:
         if result.snapshot.accepted is not None and result.snapshot.effects_allowed:
             self.notes.request(context.obj, source, state.notes, result.snapshot.accepted)
 
+        if not needs_poll:
+            return self._get_time_to_poll_s(state)
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s
 
-    async def _poll(
-        self, context: GitSourceContext, snapshot: GitSourceSnapshot, *, is_due: bool
-    ) -> tuple[PollResult, float]:
-        """Return the verdict on the tip, and the seconds until the next poll. A final verdict holds until one is due."""
-        state = context.state
+    async def _poll(self, context: GitSourceContext, snapshot: GitSourceSnapshot) -> PollResult:
         if context.source.spec.suspend:
-            result = await self._verify_offline(context, snapshot)
-        elif is_due or state.failures or not state.verdict_key:
-            result = await self._fetch_and_verify(context, snapshot)
-        else:
-            return PollResult(snapshot), self._get_time_to_poll_s(state)
-        return result, self._compute_delay_s(context, result.snapshot)
+            return await self._verify_offline(context, snapshot)
+        return await self._fetch_and_verify(context, snapshot)
 
     def _add_staleness(self, context: GitSourceContext, result: PollResult) -> PollResult:
         """Add to the result whether the server has been silent, or the tip unchanged, for too long."""
