@@ -12,8 +12,8 @@ SWITCHES = 20
 # One more of anything for each switch exceeds its limit.
 # Two of the reads of configuration select nothing: each asks a neighbor in its held session, in place of a login.
 # One more finds out whether the vty lines use the ACL. The fifth status write stores the verdict of a write that lasts
-# over ten seconds, as each with a network check does.
-LIMITS = {"logins": 8.4, "reads of configuration": 10.9, "reads of state": 7.2, "status writes": 5.9}
+# over ten seconds, as each with a network check does. One read of state asks whether the switch has unsaved changes.
+LIMITS = {"logins": 8.4, "reads of configuration": 10.9, "reads of state": 8.2, "status writes": 5.9}
 
 
 def test_one_acl_on_a_campus_repeats_no_work(tmp_path):
