@@ -41,11 +41,14 @@ class Browser:
 
     def __init__(self, http: aiohttp.ClientSession, session: str) -> None:
         self._http, self._session = http, session
+        self._left: set[str] = set()
 
     async def call(self, path: str, **body: Any) -> Any:
         return await _post(self._http, f"{self._session}/{path}", body)
 
     async def open(self, url: str) -> None:
+        self._left.add(await self.evaluate("return location.href"))
+        self._left.discard(url)
         await self.call("url", url=url)
 
     async def evaluate(self, script: str, *arguments: Any) -> Any:
@@ -93,8 +96,14 @@ class Browser:
         )
 
     async def take_console(self) -> list[str]:
-        """Return and forget the console messages, which include script errors and violations of the policy."""
-        return [entry["message"] for entry in await self.call("se/log", type="browser")]
+        """Return and forget the console messages, which include script errors and violations of the policy.
+
+        A page refreshes itself until it is left, also if it is an error or its server has stopped. Those failures are
+        left out, because they say nothing about the next page.
+        """
+        refreshes = tuple(f"{url} - Failed to load resource" for url in self._left)
+        messages = [entry["message"] for entry in await self.call("se/log", type="browser")]
+        return [message for message in messages if not message.startswith(refreshes)]
 
     async def save_screenshot(self, file: Path, *, height: float | None = None) -> None:
         """Save the whole page, or its top down to `height`."""

@@ -60,4 +60,5 @@ async def check_page(browser: Browser, name: str, *, status: int = 200) -> None:
             await browser.save_screenshot(Path(directory) / f"{name}-{label}.png")
         expected = {"foreignElements": 0, "handlers": [], "remote": 0, "styleSheets": 1, "overflow": False}
         assert await browser.evaluate(_INSPECT) == expected, label
-    assert [line for line in await browser.take_console() if f"status of {status}" not in line] == []
+    errors = [line for line in await browser.take_console() if f"status of {status}" not in line]
+    assert errors == [], errors
