@@ -105,8 +105,8 @@ def rollout(*, keep: bool, small: bool) -> None:
 def routers(*, keep: bool) -> None:
     """Add a BGP session between an IOS-XE switch and an IOS-XR router, in one commit.
 
-    A wrong commit is then undone on both. Kubernetes, the manager and the network worker are real; the devices are
-    simulated.
+    A wrong commit is then held, and after a consent undone on both. Kubernetes, the manager and the network worker are
+    real; the devices are simulated.
     """
     run_loop(run_demo("demo routers", start_routers, RoutersScenario, keep=keep, write_line=_write_line))
 

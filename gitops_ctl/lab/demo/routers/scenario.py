@@ -1,14 +1,16 @@
-"""The steps of `gitops-ctl demo routers`: a BGP session is added, and a commit that breaks it is undone."""
+"""The steps of `gitops-ctl demo routers`: a BGP session is added, and a commit that breaks it is held and undone."""
 
 from collections.abc import Iterator
 from typing import Final
 
 from lxml import etree
 
+from gitops_ctl.cli.prepare_change import EXIT_CHANGED
 from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.devices.config.grant_reasons import GrantReason
 from gitops_ctl.lab.demo.campus.scenario import summarize_config
 from gitops_ctl.lab.demo.driver import require
-from gitops_ctl.lab.demo.repository import DEVICE_NAMESPACE, NETWORK
+from gitops_ctl.lab.demo.repository import APPROVER, DEVICE_NAMESPACE, NETWORK
 from gitops_ctl.lab.demo.routers.environment import ROUTER, SWITCH, RoutersDriver
 from gitops_ctl.lab.demo.runner import Step
 
@@ -71,8 +73,9 @@ class RoutersScenario:
     def __iter__(self) -> Iterator[Step]:
         yield "One signed commit gives the link its addresses, on the switch and on the router", self.add_link
         yield "One signed commit adds a BGP session between them, as one group", self.add_session
-        yield "A new AS number has a typing error at one end: both devices undo the commit", self.undo
-        yield "The author reverts that commit", self.revert
+        yield "A new AS number has a typing error at one end: the commit is held", self.hold
+        yield "The approver expects only a short reset, and consents: both devices undo the commit", self.undo
+        yield "The author reverts the change", self.revert
 
     async def add_link(self) -> None:
         self._write("network/data/link.nac.yaml", _LINK)
@@ -94,7 +97,7 @@ class RoutersScenario:
         await self._wait_until("InSync", "both devices are in sync")
         self._require_session()
 
-    async def undo(self) -> None:
+    async def hold(self) -> None:
         demo = self._demo
         before = self._read_running()
         changes = {"as_number: 64501": "as_number: 64510", "remote_as: 64501": "remote_as: 64511"}
@@ -102,6 +105,21 @@ class RoutersScenario:
         demo.show_diff(_BGP_FILE, context=1)
         self._resolve("--group", f"{SWITCH},{ROUTER}")
         await demo.commit("Move the core to AS 64510", author=NETWORK)
+
+        async def is_held() -> bool:
+            switch = (await demo.list_configs())[SWITCH]
+            return get_str(switch, "status", "grant", "reason") == GrantReason.CONSENT_REQUIRED
+
+        await demo.wait_until("the switch waits for a consent, and the router for the switch", is_held)
+        demo.kubectl("get", "iosxeconfigs,iosxrconfigs", "-n", DEVICE_NAMESPACE)
+        require(self._read_running() == before, "a device was written without a consent")
+
+    async def undo(self) -> None:
+        demo = self._demo
+        before = self._read_running()
+        demo.git.configure_author(APPROVER)
+        demo.run_cli("consent", "waiting", "--only", "outage", code=EXIT_CHANGED)
+        await demo.commit("Consent to the reset of the session", author=APPROVER)
         await self._wait_until("RolledBack", "both devices have rolled back")
         outcomes = {name: get_object(config, "status") for name, config in (await demo.list_configs()).items()}
         reasons = {name: get_str(status, "outcome", "reason") for name, status in outcomes.items()}
@@ -113,8 +131,8 @@ class RoutersScenario:
         self._require_session()
 
     async def revert(self) -> None:
-        self._demo.show("$ git revert -S HEAD && git push")
-        self._demo.git.run_signed("revert", "--no-edit", "HEAD", author=NETWORK)
+        self._demo.show("$ git revert -S HEAD~1 && git push")
+        self._demo.git.run_signed("revert", "--no-edit", "HEAD~1", author=NETWORK)
         await self._demo.push()
         await self._wait_until("InSync", "both devices are in sync")
         self._require_session()
