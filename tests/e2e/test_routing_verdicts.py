@@ -27,14 +27,14 @@ def triangle():
         yield routers
 
 
-def wait_until_converged(triangle):
+def wait_until_converged(triangle, *, has_bfd=True):
     """Prefixes follow their session, so the state must also stay the same for a moment."""
     seen = []
 
     def is_steady():
         time.sleep(0.3)
         seen.append(triangle.summarize())
-        return is_converged(seen[-1]) and seen[-3:] == seen[-1:] * 3
+        return is_converged(seen[-1], has_bfd=has_bfd) and seen[-3:] == seen[-1:] * 3
 
     try:
         block_until(is_steady)
@@ -75,7 +75,7 @@ async def run_row(rig, triangle, row):
         core.write(edit_data(CORE, options["set_core"]))
     time.sleep(HOLD_S)
     if "recovers" in options:
-        wait_until_converged(triangle)
+        wait_until_converged(triangle, has_bfd="without_bfd" not in options)
     else:
         assert triangle.summarize() != before
     status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=600)

@@ -13,6 +13,7 @@
 #   together         dist-2 gets `set` too, as in a group
 #   waits            the seconds for which the check waits
 #   recovers         sessions are reset, and come back
+#   without_bfd      they come back without BFD
 #   without_ping     no ping is expected
 #   finds   what a finding of a harmful row starts with
 intended:
@@ -57,7 +58,10 @@ intended:
   routing router:
     a neighbor group is shut: {set: {routing bgp 64501 neighbor_groups CORE shutdown: true}}
     the session group of a neighbor group is shut: {set: {routing bgp 64501 session_groups INSIDE shutdown: true}}
-    BFD is removed from a neighbor group: {set: {routing bgp 64501 neighbor_groups UPSTREAM bfd_fast_detect: null}}
+    BFD is removed from a neighbor group:  # the provider still has it, and resets the session once with "BFD Down"
+      set: {routing bgp 64501 neighbor_groups UPSTREAM bfd_fast_detect: null}
+      recovers: true
+      without_bfd: true
     an OSPF area becomes passive: {set: {routing ospf_processes 1 areas 0 passive: enable}}
     the IS-IS process is shut: {set: {routing isis_processes core protocol_shutdown: true}}
     an IS-IS link becomes level 2 only: {set: {routing isis_processes core interfaces TenGigE0/0/0/1 circuit_type: level-2-only}, recovers: true}

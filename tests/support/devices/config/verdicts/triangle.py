@@ -221,7 +221,7 @@ class Triangle(ExitStack):
         }
 
 
-def is_converged(up):
+def is_converged(up, *, has_bfd):
     """Return True if a summary has every neighbor of the triangle, and the edge sends prefixes to both of its own."""
     sessions = [len({item[0] for item in items}) for items in up.values()]
-    return sessions == [2, 1, 1, 1, 1, 2, 1, 0] and all(item[3] for item in up["edge", "bgp"])
+    return sessions == [2, 1, 1, int(has_bfd), 1, 2, 1, 0] and all(item[3] for item in up["edge", "bgp"])
