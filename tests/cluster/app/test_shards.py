@@ -12,10 +12,11 @@ import pytest
 
 from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_CLUSTER, TALOS_OPERATION
+from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_OPERATION
 from tests.support.cluster.controllers import ADMIN, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.shards import LEASES, ShardedSite, get_mark, get_received_s, run_sharded_site
+from tests.support.cluster.talos_clusters import wait_until_compared
 from tests.support.waiting import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
@@ -275,13 +276,7 @@ async def test_the_fleet_leader_acts_on_a_consent_that_another_replica_accepted(
         await site.add_source(source)
         await site.put_sync(source, path="site/talos")
         await until(lambda: site.get_status(source).get("lastAppliedRevision") == commit, what="it is applied")
-
-        async def is_observed() -> bool:
-            cluster = await managed.admin.get(TALOS_CLUSTER.path(site.namespace, "north"))
-            return "inheritedConsent" in cluster.get("status", {}).get("cni", {})
-
-        # A consent that Git has before then starts no operation.
-        await until(is_observed, what="the fleet leader has compared the cluster with Git")
+        await wait_until_compared(managed.admin, site.namespace, "north")
         site.commit(source, {path: CLUSTER_FILE.format(annotations="", mode="replaced")})
         consent = site.commit(source, {path: CLUSTER_FILE.format(annotations=CONSENT, mode="replaced")}, by=ADMIN)
         await site.poll(source)

@@ -20,9 +20,9 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.kube.resources import TALOS_CLUSTER
 from tests.support.cluster.controllers import ADMIN, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
+from tests.support.cluster.talos_clusters import wait_until_compared
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.runner.sockets import Place, family, remote_ends
@@ -102,11 +102,6 @@ async def model_worker(managed: Managed) -> AsyncIterator[Live]:
             await asyncio.gather(working, return_exceptions=True)
 
 
-async def is_observed(managed: Managed) -> bool:
-    cluster: Any = await managed.admin.get(TALOS_CLUSTER.path(managed.tenant.namespace, CLUSTER))
-    return "inheritedConsent" in cluster.get("status", {}).get("cni", {})
-
-
 async def phase_of(managed: Managed) -> str:
     path = f"/apis/{ICHOR_API_VERSION}/namespaces/{managed.tenant.namespace}/talosoperations"
     trees: Any = (await managed.admin.list_all(path)).items
@@ -131,8 +126,7 @@ async def test_guarantee_05_a_manager_that_steers_a_switch_is_connected_to_its_a
             return await phase_of(managed) == phase
 
         await tenant.until_applied(begun)
-        # A consent that Git has before then starts no operation.
-        await until(lambda: is_observed(managed), what="the manager has compared the cluster with Git")
+        await wait_until_compared(managed.admin, tenant.namespace, CLUSTER)
         tenant.commit({FILE: declared(address, mode="replaced")})
         await managed.push({FILE: declared(address, mode="replaced", consent=True)}, by=ADMIN)
         await until(lambda: reached("AwaitingCNIChange"), what="the switch waits for Cilium", timeout_s=120)

@@ -24,6 +24,7 @@ from tests.support.cluster.controllers import (  # noqa: F401
     make_keys,
     running_controllers,
 )
+from tests.support.cluster.talos_clusters import wait_until_compared
 from tests.support.clusters.operations.live_cluster import Live, LiveMachine
 from tests.support.clusters.operations.simulation.model_worker import ModelWorker
 from tests.support.core.repository.keys import SshKey
@@ -91,10 +92,7 @@ class Switch:
             await asyncio.sleep(0.2)
 
     async def begin(self) -> None:
-        async def known() -> bool:
-            return "inheritedConsent" in (await self.scene.cluster()).get("status", {}).get("cni", {})
-
-        await until(known, what="the executor has seen the cluster")
+        await wait_until_compared(self.harness.admin, self.harness.namespace, NAME)
         self.harness.commit({MACHINES: machines()}, by=AUTHOR)
         self.harness.commit({CLUSTER: declared("replaced", consent=False)}, by=AUTHOR)
         self.harness.push({CLUSTER: declared("replaced")}, by=APPROVER)

@@ -16,6 +16,7 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, ANNOTATION_RESTORE_TIM
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
@@ -26,6 +27,8 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
+from gitops_ctl.git.source.plan import JITTER
+from gitops_ctl.git.source.reconciler import GitSourceReconciler
 from gitops_ctl.git.source.resolved_files import FindStaleFiles
 from gitops_ctl.git.source.stale_request import StaleReport, StaleRequest
 from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
@@ -48,6 +51,7 @@ from tests.support.waiting import until
 SOURCES = f"/apis/{API_VERSION}/namespaces/lab/gitsources"
 HANGS = "https://hangs.example.net/network.git"
 SLOW = "https://slow.example.net/network.git"
+RESOLVED = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
 ELSEWHERE = {"root": {"commit": "1" * 40, "policyDigest": "sha256:" + "0" * 64}}
 
 
@@ -373,8 +377,7 @@ async def test_stale_resolved_files_are_reported_and_hold_up_nothing(lab: Lab):
     lab.find_stale_files = find
     await lab.restart()
     assert "ResolvedFilesStale" not in await lab.look()
-    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
-    first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    first = lab.repo.commit({"clusters/r.yaml": RESOLVED}, signer=lab.team["ann"])
     assert ((await lab.look())["ResolvedFilesStale"]["reason"], lab.in_force) == ("CheckingResolvedFiles", first)
     assert await answer(None, "ResolvedFilesUnchecked") == ("Unknown", "ResolvedFilesUnchecked")
     await lab.look()
@@ -402,8 +405,7 @@ async def test_a_new_condition_is_stored_without_a_fetch_and_hides_no_failed_pol
 
     lab.find_stale_files = find
     await lab.restart()
-    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
-    first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    first = lab.repo.commit({"clusters/r.yaml": RESOLVED}, signer=lab.team["ann"])
     await lab.look()
     lab.git.is_away = has_failed
     before = await lab.look()
@@ -417,6 +419,35 @@ async def test_a_new_condition_is_stored_without_a_fetch_and_hides_no_failed_pol
     assert (before["Ready"]["status"] == "False") is has_failed
 
 
+async def test_a_new_condition_does_not_put_off_the_next_poll(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+    is_checked = asyncio.Event()
+    delays_s = []
+    reconcile = GitSourceReconciler.reconcile
+
+    async def record_delay(reconciler, key):
+        delay_s = await reconcile(reconciler, key)
+        source = await lab.client.get(f"{SOURCES}/network")
+        stale = get_condition(source["status"], "ResolvedFilesStale")
+        if stale and stale["reason"] == "UpToDate":
+            delays_s.append(delay_s)
+        return delay_s
+
+    async def find(_request: StaleRequest) -> StaleReport:
+        await is_checked.wait()
+        return StaleReport(())
+
+    monkeypatch.setattr(GitSourceReconciler, "reconcile", record_delay)
+    lab.find_stale_files = find
+    await lab.restart()
+    lab.repo.commit({"clusters/r.yaml": RESOLVED}, signer=lab.team["ann"])
+    await lab.look()
+
+    lab.git.clock.ahead_s += 1800  # half of the interval
+    is_checked.set()
+    await until(lambda: delays_s)
+    assert delays_s[0] < 3600 * (1 + JITTER) - 1800
+
+
 async def test_the_check_of_resolved_files_waits_for_its_turn_and_then_takes_the_newest_commit(lab: Lab):
     checked: asyncio.Queue[str] = asyncio.Queue()
     is_quiet = asyncio.Event()
@@ -427,8 +458,7 @@ async def test_the_check_of_resolved_files_waits_for_its_turn_and_then_takes_the
 
     lab.find_stale_files, lab.wait_for_quiet = find, is_quiet.wait
     await lab.restart()
-    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
-    lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    lab.repo.commit({"clusters/r.yaml": RESOLVED}, signer=lab.team["ann"])
     await lab.look()
     second = lab.commit()
     assert ((await lab.look())["ResolvedFilesStale"]["reason"], lab.in_force) == ("CheckingResolvedFiles", second)
