@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.api.names import DEVICE_RECORDS, SYSTEM_NAMESPACE
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import get_str
@@ -275,13 +275,14 @@ async def _has_used_every_right_once_the_device_is_gone(site: Site) -> None:
     """No audit log shows `bind` or `host`, which only authorizers ask for.
 
     tests/unit/chart/test_rollout_rights.py holds `bind` to exactly the roles that the manager binds, and
-    tests/cluster/devices/test_app_hosting.py fails without `host`.
+    tests/cluster/devices/test_app_hosting.py fails without `host`. The records of the switches belong to the controller
+    of configurations, which does not run here; test_config_admission.py has them.
     """
     roles: Any = (await site.admin.list_all(f"{RBAC}/namespaces/{site.namespace}/roles")).items
     # Whoever writes a Role needs every right that it gives.
     passed_on = rights_of(role for role in roles if role["metadata"]["name"].endswith("-secrets"))
     await site.admin.delete(f"{site.devices}/{site.name}-1")
-    share = [right for right in site.added if right.verb not in ("bind", "host")]
+    share = [right for right in site.added if right.verb not in ("bind", "host") and right.name != DEVICE_RECORDS]
 
     async def is_cleared() -> bool:
         return await site.admin.find(f"/api/v1/namespaces/{site.namespace}/serviceaccounts/{APP_ACCOUNT}") is None
