@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from tests.support.devices.campus.choices import Answer, Manner
+from tests.support.devices.campus.created_vlans import CreatedVlans
 from tests.support.devices.campus.differences import (
     is_harmless_in_any_order,
     list_differences,
@@ -94,6 +95,7 @@ class CampusTeam:
         self._is_enforcing = False
         self._has_stacked_commits = False
         self._left: dict[str, set[tuple]] = {name: set() for name in SWITCHES}
+        self._created = CreatedVlans(system.network)
         self._consents = dict.fromkeys(SWITCHES, "")
         self._excused: set[Host] = set()
         self._answers: list[Answer] = []
@@ -232,6 +234,7 @@ class CampusTeam:
                 preview = self._commit_with_git()
 
         self.counts["commits"] += self._git("rev-parse", "HEAD") != head
+        self._created.note_undefined(self._read_declared())
         if manner in (Manner.ALLOW_OUTAGE, Manner.AT_THE_PROMPT):
             self.counts["consents in the commit"] += self._note_consents()
         if self._is_enforcing:
@@ -324,17 +327,18 @@ class CampusTeam:
             require(Rule.HELD_IS_NOT_WRITTEN, {(name, key) for key in written} <= by_hand, (name, written))
 
     def _predict_campus(self) -> Campus:
-        """Return what Git says, with the VLANs that a preview said would stay on the switch. Git has no name for those."""
+        """Return what Git says, with the VLANs that a preview said would stay, or that IOS created. Those get no name."""
         campus = self._read_declared()
         for name, switch in campus.items():
             running = self._network.read(name).vlans
-            staying = {vlan: "" for vlan in running if ("vlan", vlan) in self._left[name]}
+            keys = self._left[name] | self._created.list_keys(name)
+            staying = {vlan: "" for vlan in running if ("vlan", vlan) in keys}
             switch.vlans = staying | switch.vlans
         return campus
 
     def _compare_with_git(self, name: str, declared: SwitchSettings) -> set[tuple]:
-        """Return the keys of the values that differ, except those that a preview said would stay on the switch."""
-        left = self._left[name] - declared.list_values().keys()
+        """Return the keys of the values that differ, except those that a preview said would stay, or that IOS created."""
+        left = (self._left[name] | self._created.list_keys(name)) - declared.list_values().keys()
         return list_differences(self._network.read(name), declared) - left
 
     def _list_cut_off(self) -> set[str]:
@@ -354,8 +358,9 @@ class CampusTeam:
             changed = list_differences(before.settings[name], now)
             had = before.settings[name].list_values()
             listed = {key for key, sign in signs.items() if sign != "?" or key in had}
-            require(Rule.PREVIEW_IS_EXACT, changed == listed, (name, changed, signs))
-            kept = [key for key in now.list_values() if signs.get(key) in ("-", "?")]
+            created = self._created.list_keys(name)
+            require(Rule.PREVIEW_IS_EXACT, listed <= changed <= listed | created, (name, changed, signs))
+            kept = [key for key in now.list_values().keys() - created if signs.get(key) in ("-", "?")]
             require(Rule.PREVIEW_IS_EXACT, not kept, (name, kept))
 
     # Answering a hold
