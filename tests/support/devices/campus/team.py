@@ -13,7 +13,6 @@ from dataclasses import dataclass
 
 from gitops_ctl.devices.config.outages.consent import CONSENT_COMMAND
 from tests.support.devices.campus.choices import Answer, Manner
-from tests.support.devices.campus.created_vlans import CreatedVlans
 from tests.support.devices.campus.differences import (
     is_harmless_in_any_order,
     list_differences,
@@ -33,6 +32,7 @@ from tests.support.devices.campus.edits import (
     read_consents,
     read_declared,
 )
+from tests.support.devices.campus.extra_values import ExtraValues
 from tests.support.devices.campus.followed import is_held, is_unreachable, list_held
 from tests.support.devices.campus.hand_lists import NOTICE_S, HandLists
 from tests.support.devices.campus.hosts import (
@@ -94,8 +94,7 @@ class CampusTeam:
         self.lists = HandLists(system, seed, self.counts)
         self._is_enforcing = False
         self._has_stacked_commits = False
-        self._left: dict[str, set[tuple]] = {name: set() for name in SWITCHES}
-        self._created = CreatedVlans(system.network)
+        self._extra = ExtraValues(system.network)
         self._consents = dict.fromkeys(SWITCHES, "")
         self._excused: set[Host] = set()
         self._answers: list[Answer] = []
@@ -234,11 +233,11 @@ class CampusTeam:
                 preview = self._commit_with_git()
 
         self.counts["commits"] += self._git("rev-parse", "HEAD") != head
-        self._created.note_undefined(self._read_declared())
+        self._extra.note_undefined(self._read_declared())
         if manner in (Manner.ALLOW_OUTAGE, Manner.AT_THE_PROMPT):
             self.counts["consents in the commit"] += self._note_consents()
         if self._is_enforcing:
-            self._note_staying(preview)
+            self._extra.note_staying(preview.text)
         return preview
 
     def _commit_with_git(self) -> CommandResult:
@@ -259,10 +258,6 @@ class CampusTeam:
         self._excused |= {host for host in list_hosts(declared) if name_outage(declared, host) in names}
         return bool(names)
 
-    def _note_staying(self, preview: CommandResult) -> None:
-        for name, key in list_staying(preview.text):
-            self._left[name].add(key)
-
     def _follow_since(self, before: _Before) -> CommandResult:
         return self._system.run("follow", f"{before.commit}..HEAD")
 
@@ -273,7 +268,7 @@ class CampusTeam:
         declared = self._read_declared()
         for name in SWITCHES:
             changed = list_differences(before.declared[name], declared[name])
-            missing = self._compare_with_git(name, declared[name])
+            missing = self._extra.compare_with_git(name, declared[name])
             missing -= self.lists.select_edited(name, missing)
             require(Rule.GREEN_HAS_GIT, not (missing if is_healthy else missing & changed), (name, missing))
 
@@ -327,19 +322,7 @@ class CampusTeam:
             require(Rule.HELD_IS_NOT_WRITTEN, {(name, key) for key in written} <= by_hand, (name, written))
 
     def _predict_campus(self) -> Campus:
-        """Return what Git says, with the VLANs that a preview said would stay, or that IOS created. Those get no name."""
-        campus = self._read_declared()
-        for name, switch in campus.items():
-            running = self._network.read(name).vlans
-            keys = self._left[name] | self._created.list_keys(name)
-            staying = {vlan: "" for vlan in running if ("vlan", vlan) in keys}
-            switch.vlans = staying | switch.vlans
-        return campus
-
-    def _compare_with_git(self, name: str, declared: SwitchSettings) -> set[tuple]:
-        """Return the keys of the values that differ, except those that a preview said would stay, or that IOS created."""
-        left = (self._left[name] | self._created.list_keys(name)) - declared.list_values().keys()
-        return list_differences(self._network.read(name), declared) - left
+        return self._extra.add_vlans(self._read_declared())
 
     def _list_cut_off(self) -> set[str]:
         """Return the switches that the configurations would keep unreachable if all were on."""
@@ -358,7 +341,7 @@ class CampusTeam:
             changed = list_differences(before.settings[name], now)
             had = before.settings[name].list_values()
             listed = {key for key, sign in signs.items() if sign != "?" or key in had}
-            created = self._created.list_keys(name)
+            created = self._extra.list_created(name)
             require(Rule.PREVIEW_IS_EXACT, listed <= changed <= listed | created, (name, changed, signs))
             kept = [key for key in now.list_values().keys() - created if signs.get(key) in ("-", "?")]
             require(Rule.PREVIEW_IS_EXACT, not kept, (name, kept))
@@ -534,7 +517,7 @@ class CampusTeam:
                 continue
             self.counts["commits"] += arguments[0] == "commit"
             done = self._system.run(*arguments, typed=_REMOVE + _YES_TO_ALL)
-            self._note_staying(done)
+            self._extra.note_staying(done.text)
             is_refused = done.code and (arguments[0] == "commit" or "error GC" in done.text)
             require(Rule.STEP_WORKS, not is_refused, done.text)
         self._note_consents()
@@ -548,7 +531,7 @@ class CampusTeam:
         declared = self._read_declared()
         end_s = self._system.loop.time() + _SETTLE_S
         while True:
-            differences = {name: self._compare_with_git(name, declared[name]) for name in SWITCHES}
+            differences = {name: self._extra.compare_with_git(name, declared[name]) for name in SWITCHES}
             is_settled = not any(switch.has_pending_commit() for switch in self._network.switches.values())
             if is_settled and not any(differences.values()) and self._system.run("status").code == 0:
                 break
