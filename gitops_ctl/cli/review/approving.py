@@ -12,6 +12,7 @@ from typing import Final
 
 from pygit2.enums import DiffOption, MergeFlag
 
+from gitops_ctl.api.cisco.iosxe_config import ANNOTATION_EARLIER_DATA
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, report_data_warnings, warn_of_held_documents
 from gitops_ctl.cli.commit.flow import require_signing_key, resolve_data, show_change
 from gitops_ctl.cli.commit.policy_preview import show_policy_effects
@@ -49,6 +50,7 @@ from gitops_ctl.workflows.projects.trees import find_resolved_files, open_commit
 
 _SHOWN_FIELDS: Final = frozenset({"source", "secretRefs", "cli", "modelSource", "driftPolicy", "deviceRef", "checks"})
 """The fields of a resolved file that the diff of its device accounts for."""
+_RESOLVED_ANNOTATIONS: Final = (SOURCE_ANNOTATION, ANNOTATION_EARLIER_DATA)
 
 
 @dataclass(frozen=True, slots=True)
@@ -188,7 +190,7 @@ def _print_changed_lines(checkout: Checkout, planned: PlannedApproval) -> None:
 def _changes_other_fields(documents: BlobDocuments, change: PathChange) -> bool:
     def list_others(obj: JsonObject) -> list[object]:
         metadata = {key: value for key, value in get_object(obj, "metadata").items() if key != "annotations"}
-        annotations = {**get_object(obj, "metadata", "annotations"), SOURCE_ANNOTATION: ""}
+        annotations = {**get_object(obj, "metadata", "annotations"), **dict.fromkeys(_RESOLVED_ANNOTATIONS, "")}
         spec = {key: value for key, value in get_object(obj, "spec").items() if key not in _SHOWN_FIELDS}
         return [metadata, annotations, spec]
 

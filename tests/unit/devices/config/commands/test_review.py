@@ -231,7 +231,7 @@ def test_the_name_of_a_branch_is_one_word_in_a_hint_and_cannot_pose_as_a_commit(
 
 def test_two_proposals_land_one_after_the_other_though_they_change_one_switch(ann):
     ann.propose("users", "staff", "-m", "first")
-    ann.propose("operator", "oncall", "--enforce", "sw1", "--deleted-values", "remove", "-m", "second", path=DEVICES)
+    ann.propose("operator", "oncall", "-m", "second", path=DEVICES)
     ann.checkout.write({"README.md": "text"})
     ann.git("add", "README.md")
     ann.run("commit", "--yes", "-m", "third")
@@ -239,7 +239,17 @@ def test_two_proposals_land_one_after_the_other_though_they_change_one_switch(an
     ann.approve_as("bob", "first")
     ann.approve_as("bob", "third")
     ann.approve_as("bob")
-    assert all(text in ann.read("site/sw1.yaml") for text in ("staff", "oncall", "driftPolicy: revert"))
+    assert all(text in ann.read("site/sw1.yaml") for text in ("staff", "oncall"))
+
+
+def test_a_proposal_to_enforce_is_renewed_if_main_has_recorded_other_values_since(ann):
+    ann.propose("users", "staff", "-m", "first")
+    ann.propose("operator", "oncall", "--enforce", "sw1", "--deleted-values", "remove", "-m", "second", path=DEVICES)
+    ann.approve_as("bob", "first")
+    hint = ann.refuse("review", "approve", "--key", usual_team()["bob"].path, "--yes").err
+    ann.follow_hint(hint, "gitops-ctl review propose", "--yes")
+    ann.approve_as("bob")
+    assert all(text in ann.read("site/sw1.yaml") for text in ("staff", "oncall", "driftPolicy: revert", "removals"))
 
 
 def test_a_conflict_in_the_data_is_left_to_the_author(ann):
