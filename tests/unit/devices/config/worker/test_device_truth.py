@@ -396,12 +396,6 @@ def test_a_kill_between_two_stages_ends_with_all_of_the_change_or_none(tmp_path,
         assert rig.is_killed
         rig.on_point = lambda _point: None
         await rig.restart(after_s=1)
-        if mode is not CONFIRMED_COMMIT and not history and index == 1:
-            # Nothing tells the first stage from a colleague's trial, so the change is completed and not saved.
-            await rig.wait_for_reason("UnsavedChangeByHand", within_s=400)
-            await rig.wait_for(lambda status: status["outcome"]["result"] == "Applied", within_s=400)
-            assert ("4711" in rig.read_xml(), rig.read_xml("startup")) == (True, first)
-            return
         await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=400)
         assert rig.read_xml() == rig.read_xml("startup")
         assert "4711" in rig.read_xml() or rig.read_xml() == first

@@ -185,7 +185,7 @@ class Trial:
         await rig.wait_for_reason("InSync")
         assert (preview["phase"] == "InSync") == (rig.count_writes() == 0)
         assert plan.get("savesStartup", False) == ("save-config" in rig.switch.requests)
-        assert "notes" not in plan
+        assert "notes" not in plan or "ManagementChange" in plan["consentsNeeded"]  # an entry loses its secret
         assert plan["counts"]["cli"] == len(rig.switch.cli_blocks) - blocks
         self.compare(preview["drift"]["entries"], before, self.read_device())
 
