@@ -9,6 +9,7 @@ from gitops_ctl.devices.yang.plan.differences import list_differences
 from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import find_node, find_trail, is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath, list_removable_paths
+from gitops_ctl.devices.yang.plan.tree_digest import DigestRules
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
@@ -59,6 +60,9 @@ def list_undeclared(
         trail = find_trail(desired, path, desired.mask)
         if any(node.atomic or node.absent for node in trail):
             return True
+        for node in trail:
+            if isinstance(node.schema.rules, DigestRules):
+                return node.schema.rules.decides_result(node)
         if len(trail) == len(path):
             # Any value of a secret that stays on the device is in sync, so only its entry can be adopted.
             is_of_new_entry = any(path[:depth] in changed for depth in range(1, len(path)))

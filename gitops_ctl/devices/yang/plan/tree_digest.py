@@ -7,9 +7,21 @@ from gitops_ctl.devices.yang.encoding.tree import parse_stored
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.overlay import UnmappedNode, list_unmapped
 from gitops_ctl.devices.yang.plan.ownership import NodePath
-from gitops_ctl.devices.yang.schema import NodeId
+from gitops_ctl.devices.yang.schema import NodeId, NodeRules
 from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode
 from gitops_ctl.devices.yang.values import normalize_value
+
+
+class DigestRules(NodeRules):
+    """The rules of a container from whose nodes a device computes others, which it then shows in their place."""
+
+    def compute_result(self, node: ConfigNode) -> ConfigNode:
+        """Hook for the container as the device will show it. The default returns it as it is."""
+        return node
+
+    def decides_result(self, desired: ConfigNode) -> bool:
+        """Hook to say that the data leaves a device no choice, so that a comparison finds each change. Default: no."""
+        return False
 
 
 def digest_nodes(root: ConfigNode, unlike: ConfigNode | None = None, *, key: bytes = b"") -> dict[NodePath, bytes]:
@@ -45,7 +57,11 @@ def _list_digests(
             yield path, digest_text("", key)
 
         other = unlike.children.get(node.node_id) if unlike else None
-        if other is not node and not isinstance(node, UnmappedNode) and (node.children or node.unmapped):
+        if other is node or isinstance(node, UnmappedNode) or not (node.children or node.unmapped):
+            continue
+        if isinstance(node.schema.rules, DigestRules):  # a node that both trees share may be in only one result
+            yield from _list_digests(node.schema.rules.compute_result(node), None, path, key)
+        else:
             yield from _list_digests(node, other, path, key)
 
 

@@ -9,7 +9,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import is_partial_list, plan_released, plan_trunk
+from gitops_ctl.devices.drivers.iosxe.config.partial_trunks import is_kept, is_partial_list, plan_released, plan_trunk
 from gitops_ctl.devices.drivers.iosxe.config.port_channels.trees import exclude_unmanaged, is_interface_section
 from gitops_ctl.devices.drivers.iosxe.config.snmp_users import assume_users
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import parse_entry_id, split_vlan_entries
@@ -18,6 +18,7 @@ from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
     is_complete_list,
     is_trunk_vlans,
     join_lines,
+    resolve_lines,
     split_lines,
 )
 from gitops_ctl.devices.drivers.iosxe.config.vty_lines import complete_vty_ranges
@@ -27,6 +28,7 @@ from gitops_ctl.devices.yang.plan.later_words import LaterWords
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.reverse import PartialReadRules
+from gitops_ctl.devices.yang.plan.tree_digest import DigestRules
 from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, PlanningRules, TreePlanner
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, NodeRules, YangNode
@@ -115,7 +117,7 @@ class _SetRules(_NativeRules):
     is_unordered = True
 
 
-class _TrunkRules(_NativeRules, ReadingRules, PartialReadRules):
+class _TrunkRules(_NativeRules, ReadingRules, PartialReadRules, DigestRules):
     is_command = True
 
     def is_partial(self, desired: ConfigNode) -> bool:
@@ -141,6 +143,12 @@ class _TrunkRules(_NativeRules, ReadingRules, PartialReadRules):
 
     def is_partly_read(self, observed: ConfigNode) -> bool:
         return is_partial_list(observed)
+
+    def compute_result(self, node: ConfigNode) -> ConfigNode:
+        return node if is_partial_list(node) else resolve_lines(node)
+
+    def decides_result(self, desired: ConfigNode) -> bool:
+        return is_complete_list(desired) and not is_kept(desired)
 
     def finish_reading(self, observed: ConfigNode) -> None:
         join_lines(observed)

@@ -37,7 +37,8 @@ def is_partial_list(observed: ConfigNode) -> bool:
     return not all(map(is_vlan_set, list_lines(observed)))
 
 
-def _is_kept(desired: ConfigNode) -> bool:
+def is_kept(desired: ConfigNode) -> bool:
+    """Return True if the data leaves the list `(on device)`."""
     return KEPT_VLANS in list_lines(desired)
 
 
@@ -45,9 +46,9 @@ def plan_trunk(
     planner: TreePlanner, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
 ) -> NodePlan:
     """Plan the allowed VLANs of a trunk. An edit that `list_unknown_edits` reports is for display only."""
-    if _is_kept(desired) and observed is not None and len(list_lines(desired)) == 1:
+    if is_kept(desired) and observed is not None and len(list_lines(desired)) == 1:
         return NodePlan()
-    if _is_kept(desired) or _restores_part(desired, observed, owned):
+    if is_kept(desired) or _restores_part(desired, observed, owned):
         return _plan_replacement(planner, desired, observed, owned, trail)
     if observed is not None and is_partial_list(observed):
         return _plan_partly_read(planner, desired, observed, owned, trail)
@@ -143,7 +144,7 @@ def list_unknown_edits(edit: EditNode, trail: Trail = ()) -> Iterator[str]:
 def _describe_unknown(edit: EditNode) -> str:
     desired = edit.desired
     fix = f"{_GIVE_LIST}, or {{vlans: {KEPT_VLANS}}} to leave it as it is"
-    if desired is not None and _is_kept(desired):
+    if desired is not None and is_kept(desired):
         problem = "the device has no list there" if edit.observed is None else "also changes them"
         return f"the data leaves the allowed VLANs {KEPT_VLANS}, and {problem}; {_GIVE_LIST}"
     if desired is not None and desired.restored and is_partial_list(desired):

@@ -73,7 +73,9 @@ def _is_copied_to_member(path: NodePath, written: Collection[NodePath], running:
 
     source = (path[0], ("Port-channel", number.value.strip()), *path[2:])
     values = [node and node.value for node in (find_descendant(running, source), find_descendant(running, path))]
-    return source in written and values[0] == values[1]
+    # Before 17.15, a long list of allowed VLANs comes back as its last `add` line.
+    is_last_line = _list_names(path[-3:]) == ("allowed", "vlan", "add") and (*source[:-1], ("vlans",)) in written
+    return (source in written or is_last_line) and values[0] == values[1]
 
 
 def _is_encrypted_password(path: NodePath, written: Collection[NodePath], running: ConfigNode) -> bool:

@@ -84,6 +84,18 @@ def join_lines(observed: ConfigNode) -> None:
         del observed.children["add-vlans",]
 
 
+def resolve_lines(node: ConfigNode) -> ConfigNode:
+    """Return the container with the one list that IOS makes of `add`, `except` and `remove`. It is empty for all VLANs."""
+    if not (_list_added(node) or _find(node, "except") or _find(node, "remove")):
+        return node
+
+    allowed = compute_allowed(node)
+    is_all = allowed == ALL_VLANS
+    result = ConfigNode(node.schema, node.node_id) if is_all else _build_vlan_list(node, allowed, node, "")
+    result.unmapped = node.unmapped
+    return result
+
+
 def split_lines(element: etree._Element, schema: YangNode) -> None:
     """Split a list of allowed VLANs that is too long for one line, moving the rest to `add` entries of `element`."""
     namespace = f"{{{schema.namespace}}}"
