@@ -4,9 +4,10 @@ from collections.abc import Collection, Mapping
 
 from gitops_ctl.devices.config.worker.baseline import Baseline, OwnWrite
 from gitops_ctl.devices.yang.plan.differences import DifferingNode
-from gitops_ctl.devices.yang.plan.overlay import find_node, is_below
+from gitops_ctl.devices.yang.plan.overlay import find_node, find_trail, is_below
 from gitops_ctl.devices.yang.plan.ownership import NodePath
-from gitops_ctl.devices.yang.plan.tree_digest import digest_nodes
+from gitops_ctl.devices.yang.plan.reverse import is_partly_read
+from gitops_ctl.devices.yang.plan.tree_digest import DigestRules, digest_nodes
 from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, find_descendant, has_secret
@@ -34,7 +35,7 @@ def describe_write(before: ConfigNode, after: ConfigNode, *, key: bytes = b"") -
 
 
 def select_own(
-    changed: Collection[NodePath],
+    changed: set[NodePath],
     nodes: Mapping[NodePath, bytes],
     running: ConfigNode,
     baseline: Baseline,
@@ -53,7 +54,26 @@ def select_own(
         # What is older than the write does not follow from it, but the device may still have learned it.
         return dialect.is_side_effect(path, () if path in baseline.foreign else write.values, running)
 
-    return {path for path in changed if is_sent(path) or is_caused(path)}
+    return {path for path in changed - _select_mixed(changed, running, baseline) if is_sent(path) or is_caused(path)}
+
+
+def select_partly_read(changed: set[NodePath], running: ConfigNode, baseline: Baseline) -> set[NodePath]:
+    """Return the `changed` nodes of the lists that the last write has set, and of which the device shows only a part."""
+    written = {_find_computed(path, running) for path in baseline.write.values} if baseline.write else set()
+    containers = {path for path in written if (node := find_descendant(running, path)) and is_partly_read(node)}
+    return {path for path in changed - _select_mixed(changed, running, baseline) if is_below(path, containers)}
+
+
+def _select_mixed(changed: set[NodePath], running: ConfigNode, baseline: Baseline) -> set[NodePath]:
+    """Return the nodes of the lists that had a trial before the write. A write that adds to such a list keeps the trial."""
+    containers = {_find_computed(path, running) for path in baseline.foreign} - {()}
+    return {path for path in changed if is_below(path, containers)}
+
+
+def _find_computed(path: NodePath, running: ConfigNode) -> NodePath:
+    """Return the path of the container above a node whose content the device computes, or () if there is none."""
+    trail = find_trail(running, path, SecretMask(b""))
+    return next((path[:depth] for depth, node in enumerate(trail, 1) if isinstance(node.schema.rules, DigestRules)), ())
 
 
 def select_second_nodes(

@@ -31,7 +31,13 @@ from gitops_ctl.devices.config.worker.cli_changes import select_typed
 from gitops_ctl.devices.config.worker.comparison import DeviceComparison
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import ConfigBlocked, PlanOutdated, Trigger, build_blocker, limit_notes
-from gitops_ctl.devices.config.worker.own_changes import describe_write, list_changed, select_own, select_second_nodes
+from gitops_ctl.devices.config.worker.own_changes import (
+    describe_write,
+    list_changed,
+    select_own,
+    select_partly_read,
+    select_second_nodes,
+)
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.read_nodes import DigestedRead, digest_read
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
@@ -326,6 +332,7 @@ class SaveGuard:
             declared = await self._planner.find_declared(whole, changed - accepted, ownership)
             adopted = {path for path in changed if path not in nodes and is_below(path, baseline.removed)}
             accepted |= {*declared.in_sync, *adopted.difference(declared.planned)}
+            accepted |= select_partly_read(changed.difference(declared.planned), running, baseline)
         accepted |= select_second_nodes(changed - accepted, accepted, running, baseline)
         foreign = frozenset(changed - accepted)
 

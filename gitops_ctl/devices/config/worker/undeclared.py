@@ -60,9 +60,9 @@ def list_undeclared(
         trail = find_trail(desired, path, desired.mask)
         if any(node.atomic or node.absent for node in trail):
             return True
-        for node in trail:
+        for depth, node in enumerate(trail, start=1):
             if isinstance(node.schema.rules, DigestRules):
-                return node.schema.rules.decides_result(node)
+                return node.schema.rules.is_compared(node, path[depth:])
         if len(trail) == len(path):
             # Any value of a secret that stays on the device is in sync, so only its entry can be adopted.
             is_of_new_entry = any(path[:depth] in changed for depth in range(1, len(path)))

@@ -19,8 +19,8 @@ class DigestRules(NodeRules):
         """Hook for the container as the device will show it. The default returns it as it is."""
         return node
 
-    def decides_result(self, desired: ConfigNode) -> bool:
-        """Hook to say that the data leaves a device no choice, so that a comparison finds each change. Default: no."""
+    def is_compared(self, desired: ConfigNode, below: NodePath) -> bool:
+        """Hook to say that a comparison with the data finds each change of a node of the container. Default: no."""
         return False
 
 

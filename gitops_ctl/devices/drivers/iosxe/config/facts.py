@@ -26,7 +26,7 @@ from gitops_ctl.devices.yang.encoding.tree import ReadingRules
 from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.plan.later_words import LaterWords
 from gitops_ctl.devices.yang.plan.overlay import Trail
-from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
 from gitops_ctl.devices.yang.plan.reverse import PartialReadRules
 from gitops_ctl.devices.yang.plan.tree_digest import DigestRules
 from gitops_ctl.devices.yang.plan.tree_planner import NodePlan, PlanningRules, TreePlanner
@@ -147,8 +147,9 @@ class _TrunkRules(_NativeRules, ReadingRules, PartialReadRules, DigestRules):
     def compute_result(self, node: ConfigNode) -> ConfigNode:
         return node if is_partial_list(node) else resolve_lines(node)
 
-    def decides_result(self, desired: ConfigNode) -> bool:
-        return is_complete_list(desired) and not is_kept(desired)
+    def is_compared(self, desired: ConfigNode, below: NodePath) -> bool:
+        is_last_line = below[:1] in ((("add",),), (("add-vlans",),))  # it also moves with the lines that no read shows
+        return is_complete_list(desired) and not is_kept(desired) and not is_last_line
 
     def finish_reading(self, observed: ConfigNode) -> None:
         join_lines(observed)

@@ -178,6 +178,7 @@ def type_trunk(rig, vlans):
         {"all": True},
         {"none": True},
         {"vlans": MANY_VLANS},
+        {"add": MANY_VLANS[:25]},
     ],
     ids=" ".join,
 )
@@ -196,8 +197,13 @@ def test_the_list_that_a_trunk_makes_of_its_allowed_vlans_is_saved(tmp_path, all
 
 @pytest.mark.parametrize(
     ("allowed", "release"),
-    [({"add": "30"}, "17.18"), ({"except": "20"}, "17.18"), ({"vlans": MANY_VLANS}, "17.12")],
-    ids=["add", "except", "many"],
+    [
+        ({"add": "30"}, "17.18"),
+        ({"except": "20"}, "17.18"),
+        ({"vlans": MANY_VLANS}, "17.12"),
+        ({"add": MANY_VLANS[:25]}, "17.12"),
+    ],
+    ids=["add", "except", "many", "add many"],
 )
 def test_the_list_that_a_member_gets_from_its_port_channel_is_saved(tmp_path, allowed, release):
     async def scenario(rig):
@@ -214,16 +220,41 @@ def test_the_list_that_a_member_gets_from_its_port_channel_is_saved(tmp_path, al
 
 
 @pytest.mark.parametrize("release", ["17.12", "17.18"])
+@pytest.mark.parametrize("type_trial", [type_by_hand, type_once_unlocked], ids=["before", "after"])
 @pytest.mark.parametrize("allowed", [{"add": "30"}, {"remove": "20"}, {"vlans": "(on device)"}], ids=" ".join)
-def test_a_trial_in_a_list_of_vlans_that_git_does_not_give_whole_holds_the_save(tmp_path, allowed, release):
+def test_a_trial_in_a_list_of_vlans_that_git_does_not_give_whole_holds_the_save(tmp_path, allowed, type_trial, release):
     async def scenario(rig):
         type_trunk(rig, "10,20")
         await start(rig)
-        type_once_unlocked(rig, PORT, "switchport trunk allowed vlan add 77")
+        type_trial(rig, PORT, "switchport trunk allowed vlan add 77")
         await rig.declare(build_vlans(10, 20) | build_trunk(**allowed))
         assert (await compare(rig), "77" in rig.read_xml(), "77" in rig.read_xml("startup")) == (HELD, True, False)
 
     run_with_worker(tmp_path, scenario, release=release)
+
+
+@pytest.mark.parametrize("allowed", [{"vlans": "10,30"}, {"except": "77"}], ids=" ".join)
+def test_a_whole_list_of_vlans_replaces_a_trial_and_is_saved(tmp_path, allowed):
+    async def scenario(rig):
+        type_trunk(rig, "10,20")
+        await start(rig)
+        type_by_hand(rig, PORT, "switchport trunk allowed vlan add 77")
+        await commit(rig, build_vlans(10) | build_trunk(**allowed))
+        assert (await compare(rig), is_all_saved(rig)) == ("InSync", True)
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("trial", [MANY_VLANS[1:], [77, *MANY_VLANS]], ids=["one less", "one more"])
+def test_a_trial_that_only_moves_the_last_line_of_a_long_list_of_vlans_holds_the_save(tmp_path, trial):
+    async def scenario(rig):
+        await commit(rig, build_vlans(10) | build_trunk(vlans=MANY_VLANS))
+        await compare(rig)
+        type_by_hand(rig, PORT, f"switchport trunk allowed vlan {','.join(map(str, trial))}")
+        await commit(rig, build_vlans(10, 20) | build_trunk(vlans=MANY_VLANS))
+        assert (list_saved(rig), len(await list_trials(rig))) == ({10}, 1)
+
+    run_with_worker(tmp_path, scenario, release="17.12")
 
 
 @pytest.mark.parametrize(
