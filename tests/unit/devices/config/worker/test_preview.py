@@ -185,7 +185,11 @@ class Trial:
         await rig.wait_for_reason("InSync")
         assert (preview["phase"] == "InSync") == (rig.count_writes() == 0)
         assert plan.get("savesStartup", False) == ("save-config" in rig.switch.requests)
-        assert "notes" not in plan or "ManagementChange" in plan["consentsNeeded"]  # an entry loses its secret
+        removes_secret = any(
+            item.get("secret") and item["operation"] == "remove" for item in preview["drift"]["entries"]
+        )
+        may_lose_secret = removes_secret and "ManagementChange" in plan["consentsNeeded"]  # which has a note
+        assert len(plan.get("notes", ())) <= int(may_lose_secret)
         assert plan["counts"]["cli"] == len(rig.switch.cli_blocks) - blocks
         self.compare(preview["drift"]["entries"], before, self.read_device())
 
